@@ -185,7 +185,9 @@ public final class ConsumeCommand extends CliCommand {
     @Override
     public Integer call() {
         try (RegistryConnection connection = registry.open(client)) {
-            consume(decode.decoding(connection, schemaFiles.read(), err()));
+            CommandDecoding decoding = decode.decoding(connection, schemaFiles.read(), err());
+            consume(decoding);
+            decoding.requireUnambiguous();
         }
         return ExitCode.DONE;
     }

@@ -34,6 +34,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Timer;
+import org.jspecify.annotations.Nullable;
 
 /** Delivers the selected records and commits their offsets. Runs on the command's thread; {@link Consumer#wakeup} ends it. */
 final class ConsumeLoop implements ConsumerRebalanceListener {
@@ -76,7 +77,9 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
     /** The records of the range that follow the group's offset in those partitions. */
     private long postponed;
 
-    private boolean heldBack;
+    /** Kafka's consumer would wrap an exception of a rebalance listener. */
+    private @Nullable CliException endFailure;
+
     private long remaining;
     private boolean assigned;
     private boolean disconnected;
@@ -102,10 +105,12 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
             first.forEach(topic ->
                     firstPartitions.put(topic, existingPartitions(topic).size()));
             subscribe(first);
+            requireEndOffsets();
             int emptyPolls = 0;
             while (!isDone()) {
                 followGrowth();
                 ConsumerRecords<byte[], byte[]> records = poll();
+                requireEndOffsets();
                 emptyPolls = records.isEmpty() ? emptyPolls + 1 : 0;
                 records.partitions().forEach(partition -> print(partition, records.records(partition)));
                 if (!destination.flush()) {
@@ -133,9 +138,10 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         }
     }
 
-    /** Returns true if an open transaction has kept the loop from reading to the end. */
-    boolean wasHeldBack() {
-        return heldBack;
+    private void requireEndOffsets() {
+        if (endFailure != null) {
+            throw endFailure;
+        }
     }
 
     private void requireWholeRange() {
@@ -154,18 +160,13 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         selection.filter().explainSilence();
         if (timeSearch.readsCommitted()) {
             try {
-                PointOption.endOffsets(
-                        consumer, consumer.assignment(), new StartPoint.End(), timeSearch, this::tellHeldBack);
+                StableEnds.explainWait(consumer, timeSearch)
+                        .ifPresent(notice -> System.err.println("millrace: " + notice));
             } catch (TimeoutException e) {
                 System.err.println(
                         "millrace: A partition does not answer. 'millrace doctor' shows whether it has a leader.");
             }
         }
-    }
-
-    private void tellHeldBack(String notice) {
-        heldBack = true;
-        System.err.println("millrace: " + notice);
     }
 
     private ConsumerRecords<byte[], byte[]> poll() {
@@ -352,7 +353,11 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
     private void rememberEndOffsets(Collection<TopicPartition> partitions) {
         StartPoint to = selection.to();
         if (to != null) {
-            endOffsets.putAll(PointOption.endOffsets(consumer, partitions, to, timeSearch, this::tellHeldBack));
+            try {
+                endOffsets.putAll(PointOption.endOffsets(consumer, partitions, to, timeSearch));
+            } catch (CliException e) {
+                endFailure = e;
+            }
         }
     }
 

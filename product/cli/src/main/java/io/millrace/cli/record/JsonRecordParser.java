@@ -14,6 +14,7 @@ import io.millrace.cli.input.RecordFormatException;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.registry.RecordEncoding;
 import io.millrace.cli.registry.RegistryFailures;
+import io.millrace.formats.ByteText;
 import io.millrace.formats.registry.RecordPart;
 import io.millrace.formats.schema.AmbiguousValueException;
 import io.millrace.formats.schema.ExactNumbers;
@@ -225,6 +226,10 @@ public final class JsonRecordParser implements RecordParser {
         ProducerRecord<byte[], byte[]> toRecord(RecordDefaults defaults) throws IOException {
             List<Header> all = new ArrayList<>(defaults.headers());
             for (HeaderField header : headers) {
+                if (hasOffset && header.name().indexOf(ByteText.REPLACEMENT_CHARACTER) >= 0) {
+                    throw new RecordFormatException("the name of a header has U+FFFD, which stands for bytes of the"
+                            + " original that are not UTF-8. Correct the name, or remove 'offset' to send it as it is");
+                }
                 all.add(new RecordHeader(
                         header.name(), header.value().resolve(hasOffset, "the header '" + header.name() + "'")));
             }

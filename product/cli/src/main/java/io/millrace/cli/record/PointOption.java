@@ -77,19 +77,19 @@ public final class PointOption {
     /**
      * The offsets after the last records that {@code --to} can include. For a time, those are the ends: see {@link TimeRange}.
      *
-     * @param heldBack is told if an open transaction keeps the reader from getting there
+     * @throws CliException if an open transaction keeps the reader from committed records before these offsets
      */
     public static Map<TopicPartition, Long> endOffsets(
-            Consumer<?, ?> consumer,
-            Collection<TopicPartition> partitions,
-            StartPoint to,
-            TimeSearch search,
-            StableEnds.Listener heldBack) {
+            Consumer<?, ?> consumer, Collection<TopicPartition> partitions, StartPoint to, TimeSearch search) {
         if (!search.readsCommitted()) {
             return ends(consumer, partitions, to, search);
         }
         try (var uncommitted = search.withUncommitted().openConsumer()) {
-            return StableEnds.await(consumer, ends(uncommitted, partitions, to, search), heldBack);
+            return StableEnds.await(
+                    consumer,
+                    ends(uncommitted, partitions, to, search),
+                    TimeRange.of(OptionalLong.empty(), to.time()),
+                    search);
         }
     }
 

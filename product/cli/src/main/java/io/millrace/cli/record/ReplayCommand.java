@@ -149,7 +149,7 @@ public final class ReplayCommand extends ResultCommand {
             boolean complete;
             try {
                 var loop = new ConsumeLoop(consumer, config, selection, show ? shown(run, decoding) : run, client);
-                complete = loop.run() && !loop.wasHeldBack();
+                complete = loop.run();
 
             } catch (CliException e) {
                 producer.flush();

@@ -9,6 +9,7 @@ import io.millrace.formats.TimeRange;
 import io.millrace.insight.lag.StartPoint;
 import io.millrace.sql.Engine;
 import io.millrace.sql.FetchedRanges;
+import io.millrace.sql.MissingFields;
 import io.millrace.sql.Query;
 import io.millrace.sql.RecordSource;
 import io.millrace.sql.TableUse;
@@ -30,8 +31,6 @@ final class RangeOptions {
     /** A poll by itself costs as much as 500 small records. */
     private static final int POLL_RECORDS = 2048;
 
-    private static final int NEWEST_RECORDS = 50_000;
-
     @Option(
             names = {"-f", "--from"},
             paramLabel = "START",
@@ -45,11 +44,15 @@ final class RangeOptions {
             description = "Where to stop. It includes an offset, and excludes a time.")
     String to = "end";
 
+    /** The records only show which fields exist, so an open transaction may end them. */
+    private boolean isSample;
+
     /** Returns the newest records of each partition, unless this range has all records anyway. */
     Optional<RangeOptions> newestIfLimited() {
         var newest = new RangeOptions();
         boolean isWhole = from.equals(newest.from) && to.equals(newest.to);
-        newest.from = "-" + NEWEST_RECORDS;
+        newest.isSample = true;
+        newest.from = "-" + MissingFields.NEWEST_RECORDS;
         return isWhole ? Optional.empty() : Optional.of(newest);
     }
 
@@ -67,8 +70,8 @@ final class RangeOptions {
                 List<TopicPartition> all = query.topics().stream()
                         .flatMap(topic -> partitions(consumer, topic).stream())
                         .toList();
-                Map<TopicPartition, Long> ends = PointOption.endOffsets(
-                        consumer, all, end, search, notice -> System.err.println("millrace: " + notice));
+                Map<TopicPartition, Long> ends =
+                        isSample ? consumer.endOffsets(all) : PointOption.endOffsets(consumer, all, end, search);
                 TimeRange times = PointOption.times(start, end);
                 for (TableUse table : query.tables()) {
                     Map<TopicPartition, Long> starts = PointOption.offsets(

@@ -237,9 +237,11 @@ class ProduceFilesTest {
         assertThat(cluster.run("schema register after " + risky)).contains("Nothing has changed");
         cluster.run("topic create after --partitions 1");
         cluster.run("produce after --schema after --message Refunded --file " + write("f", "{}"));
-        assertThat(cluster.run("consume after --decode --json --until-end"))
-                .contains("is shown as Order.Refunded", "\"valueWarning\":\"The record may be");
-        var uncertain = write("f", jsonLines("after --decode").getFirst());
+        String shown = cluster.run(ExitCode.FAILED, "consume after --decode --json --until-end");
+        assertThat(shown).contains("is shown as Order.Refunded", "\"valueWarning\":\"The record may be");
+        var uncertain = write(
+                "f",
+                shown.lines().filter(line -> line.startsWith("{")).findFirst().orElseThrow());
         assertThat(cluster.run(ExitCode.USAGE, "produce after --schema after --format json --file " + uncertain))
                 .contains("remove 'valueWarning'");
         assertThat(cluster.run("schema register after " + write("o.proto", file.formatted(nested, map))))

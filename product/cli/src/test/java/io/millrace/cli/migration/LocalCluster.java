@@ -98,7 +98,8 @@ public final class LocalCluster implements AutoCloseable {
     public String run(int exitCode, String command) {
         var output = new StringWriter();
         var writer = new PrintWriter(output);
-        int actual = Main.run((command + " --timeout 60 --bootstrap " + bootstrap).split(" "), writer, writer);
+        String timeout = command.contains(" --timeout ") ? "" : " --timeout 60";
+        int actual = Main.run((command + timeout + " --bootstrap " + bootstrap).split(" "), writer, writer);
         assertThat(actual).as(output::toString).isEqualTo(exitCode);
         return output.toString();
     }

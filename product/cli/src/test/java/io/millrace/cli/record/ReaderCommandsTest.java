@@ -104,6 +104,55 @@ class ReaderCommandsTest {
     }
 
     @Test
+    void refusesToEndBeforeCommittedRecordsBehindAnOpenTransaction() throws Exception {
+        cluster.run("topic create ledger --partitions 1");
+        try (var slow = cluster.producer(Map.of("transactional.id", "slow", "transaction.timeout.ms", 600_000));
+                var quick = cluster.producer(Map.of("transactional.id", "quick"))) {
+            slow.initTransactions();
+            quick.initTransactions();
+            cluster.produce("ledger", "before");
+            slow.beginTransaction();
+            slow.send(new ProducerRecord<>("ledger", "open")).get();
+            quick.beginTransaction();
+            quick.send(new ProducerRecord<>("ledger", "failed")).get();
+            quick.abortTransaction();
+            assertThat(lines("consume ledger --until-end")).containsExactly("before");
+
+            long laterMs = System.currentTimeMillis() + 1;
+            quick.beginTransaction();
+            quick.send(new ProducerRecord<>("ledger", 0, laterMs, null, "behind"))
+                    .get();
+            quick.commitTransaction();
+            assertThat(cluster.run(ExitCode.FAILED, "consume ledger --until-end --group auditors --timeout 10"))
+                    .contains("committed records of ledger-0 from offset 1")
+                    .doesNotContain("before\n");
+            assertThat(lines("consume ledger --to @" + laterMs)).containsExactly("before");
+            slow.commitTransaction();
+            assertThat(lines("consume ledger --until-end")).containsExactly("before", "open", "behind");
+        }
+    }
+
+    @Test
+    void produceLetsTheUserDecideOnRowsOfTotals() throws Exception {
+        Path rows = file("name,n\nShell,10\nBP,20\nTotal,30\n");
+        Map.of("skip", 2, "keep", 3).forEach((action, count) -> {
+            cluster.run("topic create totals-" + action);
+            cluster.run("produce totals-" + action + " --format csv --totals " + action + " --file " + rows);
+            assertThat(lines("consume totals-" + action + " --until-end")).hasSize(count);
+        });
+        assertThat(cluster.run(ExitCode.USAGE, "produce totals-keep --format csv --file " + rows))
+                .contains("Line 4", "--totals skip", "--totals keep");
+    }
+
+    @Test
+    void produceRefusesExportedHeaderNameThatWasNotUtf8() throws Exception {
+        cluster.run("topic create renamed");
+        Path export = file("{\"offset\":0,\"value\":\"a\",\"headers\":[{\"key\":\"\\uFFFD\",\"value\":\"b\"}]}");
+        assertThat(cluster.run(ExitCode.USAGE, "produce renamed --format json --file " + export))
+                .contains("U+FFFD");
+    }
+
+    @Test
     void readsCommittedRecordsAndMarksOthers() throws Exception {
         cluster.run("topic create payments");
         try (var producer = cluster.producer(Map.of("transactional.id", "payments"))) {
@@ -117,7 +166,7 @@ class ReaderCommandsTest {
 
             assertThat(lines("consume payments --until-end")).containsExactly("paid");
             assertThat(cluster.run("replay payments --into visits --dry-run --json"))
-                    .containsPattern("\"complete\": ?false");
+                    .containsPattern("\"complete\": ?true");
             assertThat(lines("consume payments --until-end --aborted"))
                     .containsExactly("[aborted] failed", "paid", "[unstable] open");
             producer.commitTransaction();

@@ -8,6 +8,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.topic.DeletedTopicsClient;
 import io.millrace.migration.admin.OffsetReader;
 import io.millrace.migration.admin.RequestRetries;
+import io.millrace.migration.admin.ResourceReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,6 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
@@ -83,12 +83,8 @@ record BenchTopic(Admin admin, BootstrapServers brokers, String name, Duration f
 
     /** Empty for Apache Kafka, and if the user may not read it. */
     Optional<String> durability() {
-        var resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
         try {
-            var config = RequestRetries.call(
-                    failoverTimeout,
-                    () -> AdminCommand.await(
-                            admin.describeConfigs(List.of(resource)).values().get(resource)));
+            var config = RequestRetries.call(failoverTimeout, () -> new ResourceReader(admin).topicConfig(name));
             return Optional.ofNullable(config.get("durability")).map(ConfigEntry::value);
         } catch (AuthorizationException e) {
             return Optional.empty();

@@ -3,8 +3,11 @@ package io.millrace.cli.cluster;
 import static io.millrace.cli.command.AdminCommand.allTopicNames;
 import static io.millrace.cli.command.AdminCommand.await;
 
+import com.google.common.collect.Maps;
 import io.millrace.metadata.balance.ReplicaMove;
 import io.millrace.metadata.move.MovePlan;
+import io.millrace.migration.admin.ResourceReader;
+import io.millrace.migration.admin.ResourceWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -44,10 +47,7 @@ record ReassignmentThrottle(Admin admin, long bytesPerSecond) implements AutoClo
             return;
         }
         String rate = Long.toString(bytesPerSecond);
-        List<AlterConfigOp> rates = RATES.stream()
-                .map(key -> new AlterConfigOp(new ConfigEntry(key, rate), OpType.SET))
-                .toList();
-        await(admin.incrementalAlterConfigs(Map.of(ALL_BROKERS, rates)).all());
+        new ResourceWriter(admin).configure(ALL_BROKERS, ResourceWriter.edits(Maps.toMap(RATES, _ -> rate), List.of()));
         alterReplicaLists(moves, OpType.APPEND);
     }
 
@@ -133,7 +133,7 @@ record ReassignmentThrottle(Admin admin, long bytesPerSecond) implements AutoClo
         var topics = allTopicNames(admin).stream()
                 .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic))
                 .toList();
-        return await(admin.describeConfigs(topics).all());
+        return new ResourceReader(admin).configs(topics);
     }
 
     /** Ignores "*" for all replicas: these commands never set it, so it is not theirs to remove. */
@@ -147,10 +147,7 @@ record ReassignmentThrottle(Admin admin, long bytesPerSecond) implements AutoClo
     }
 
     private static void removeRates(Admin admin) {
-        List<AlterConfigOp> deletions = RATES.stream()
-                .map(key -> new AlterConfigOp(new ConfigEntry(key, ""), OpType.DELETE))
-                .toList();
-        await(admin.incrementalAlterConfigs(Map.of(ALL_BROKERS, deletions)).all());
+        new ResourceWriter(admin).configure(ALL_BROKERS, ResourceWriter.edits(Map.of(), RATES));
     }
 
     /** Removes the rate and the lists that have become empty, unless another command still needs the rate. */

@@ -1,9 +1,9 @@
 package io.millrace.cli.config;
 
+import io.millrace.migration.admin.ResourceWriter;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -18,10 +18,7 @@ final class ConfigResetCommand extends ConfigChange {
 
     @Override
     protected void run(Admin admin) {
-        List<AlterConfigOp> operations = keys.stream()
-                .map(key -> new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE))
-                .toList();
-        if (change(admin, operations)) {
+        if (change(admin, ResourceWriter.edits(Map.of(), keys))) {
             keys.forEach(
                     key -> printResult("Reset " + key + " of " + target.describe() + '.', "key", key, "reset", true));
         }

@@ -3,13 +3,12 @@ package io.millrace.cli.config;
 import io.millrace.cli.topic.ConfigEdits;
 import io.millrace.cli.topic.SettingUnits;
 import io.millrace.metadata.config.keys.BrokerAclKeys;
+import io.millrace.migration.admin.ResourceWriter;
 import io.millrace.security.acl.Principals;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -27,11 +26,7 @@ final class ConfigSetCommand extends ConfigChange {
     @Override
     protected void run(Admin admin) {
         values = SettingUnits.resolve(values);
-        List<AlterConfigOp> operations = values.entrySet().stream()
-                .map(each ->
-                        new AlterConfigOp(new ConfigEntry(each.getKey(), each.getValue()), AlterConfigOp.OpType.SET))
-                .toList();
-        if (!change(admin, operations)) {
+        if (!change(admin, ResourceWriter.edits(values, List.of()))) {
             return;
         }
         if (target.resource().type() == ConfigResource.Type.TOPIC) {

@@ -2,6 +2,7 @@ package io.millrace.cli.doctor;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
+import com.google.common.collect.Maps;
 import io.millrace.api.report.ActivityQuery.Subject;
 import io.millrace.api.report.ActivityRows.BrokerRow;
 import io.millrace.api.report.RackRow;
@@ -15,6 +16,8 @@ import io.millrace.metadata.access.UserGroups;
 import io.millrace.metadata.config.keys.BrokerBearerTokenKeys;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.TopicConfigs;
+import io.millrace.migration.admin.AdminResponses;
+import io.millrace.migration.admin.ResourceReader;
 import io.millrace.migration.admin.SuperUsers;
 import io.millrace.protocol.operation.UserGroupsReport;
 import io.millrace.security.acl.Principals;
@@ -281,12 +284,8 @@ record ProductionChecks(Diagnosis diagnosis, Admin admin, MetadataResponseData c
     }
 
     private Map<String, Config> configs(ConfigResource.Type type, Stream<String> names) {
-        Map<String, Config> configs = new HashMap<>();
-        await(admin.describeConfigs(names.map(name -> new ConfigResource(type, name))
-                                .toList())
-                        .all())
-                .forEach((resource, config) -> configs.put(resource.name(), config));
-        return configs;
+        return new HashMap<>(Maps.transformValues(
+                new ResourceReader(admin).requestConfigs(type, names.toList()), AdminResponses::await));
     }
 
     private static String value(Config config, String key) {

@@ -13,6 +13,8 @@ import io.millrace.metadata.config.keys.BrokerShareGroupKeys;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.metadata.config.keys.GroupConfigs.Queues;
 import io.millrace.metadata.team.TeamLimits;
+import io.millrace.migration.admin.ResourceReader;
+import io.millrace.migration.admin.ResourceWriter;
 import io.millrace.protocol.operation.DeadLetterReport;
 import io.millrace.system.UntrustedText;
 import java.util.ArrayList;
@@ -22,8 +24,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.GroupListing;
@@ -276,16 +276,10 @@ final class QueueCreateCommand extends AdminCommand {
     }
 
     private static Config config(Admin admin, ConfigResource resource) {
-        return await(admin.describeConfigs(List.of(resource)).values().get(resource));
+        return new ResourceReader(admin).config(resource);
     }
 
     private static void set(Admin admin, ConfigResource resource, Map<String, String> values, boolean validateOnly) {
-        List<AlterConfigOp> changes = values.entrySet().stream()
-                .map(each ->
-                        new AlterConfigOp(new ConfigEntry(each.getKey(), each.getValue()), AlterConfigOp.OpType.SET))
-                .toList();
-        await(admin.incrementalAlterConfigs(
-                        Map.of(resource, changes), new AlterConfigsOptions().validateOnly(validateOnly))
-                .all());
+        new ResourceWriter(admin, validateOnly).configure(resource, ResourceWriter.edits(values, List.of()));
     }
 }

@@ -3,12 +3,11 @@ package io.millrace.cli.quota;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.migration.admin.ResourceWriter;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.quota.ClientQuotaAlteration;
-import org.apache.kafka.common.quota.ClientQuotaAlteration.Op;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
@@ -51,9 +50,9 @@ final class QuotaRemoveCommand extends AdminCommand {
                     "There is no such quota for " + QuotaTarget.describe(entity)
                             + ": 'millrace quota list' shows what there is.");
         }
-        List<Op> changes = removed.stream().map(key -> new Op(key, null)).toList();
-        await(admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, changes)))
-                .all());
+        await(new ResourceWriter(admin)
+                .alterQuotas(List.of(ResourceWriter.quotaEdits(entity, Map.of(), removed)))
+                .get(entity));
         printResult(
                 "Removed " + String.join(", ", removed) + " of " + QuotaTarget.describe(entity) + ".",
                 "entity",

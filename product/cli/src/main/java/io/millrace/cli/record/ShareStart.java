@@ -3,13 +3,14 @@ package io.millrace.cli.record;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.insight.lag.StartPoint;
+import io.millrace.migration.admin.ResourceReader;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -41,12 +42,8 @@ final class ShareStart {
 
     private static void configure(Admin admin, String group, String value, boolean isExplicit) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.GROUP, group);
-        List<ConfigEntry> entries = AdminCommand.await(
-                        admin.describeConfigs(List.of(resource)).all())
-                .values()
-                .stream()
-                .flatMap((Config config) -> config.entries().stream())
-                .toList();
+        Collection<ConfigEntry> entries =
+                new ResourceReader(admin).config(resource).entries();
         boolean isKept = entries.stream()
                 .filter(entry -> entry.name().equals(KEY))
                 .anyMatch(entry -> value.equals(entry.value()) || (!isExplicit && isSet(entry)));

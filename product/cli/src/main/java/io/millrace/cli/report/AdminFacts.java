@@ -12,6 +12,7 @@ import io.millrace.insight.verdict.ClusterFacts.PartitionFacts;
 import io.millrace.insight.verdict.ClusterFacts.Quorum;
 import io.millrace.insight.verdict.ClusterFacts.TopicFacts;
 import io.millrace.insight.verdict.DescribedMinInSync;
+import io.millrace.migration.admin.ResourceReader;
 import io.millrace.protocol.operation.DeadLetterReport;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.TeamsReport;
@@ -152,12 +153,9 @@ public final class AdminFacts implements ClusterFacts {
 
     private <T> Map<String, T> describe(ConfigResource.Type type, Set<String> names, Function<Config, T> convert) {
         Map<String, T> found = new HashMap<>();
-        admin.describeConfigs(names.stream()
-                        .map(name -> new ConfigResource(type, name))
-                        .toList())
-                .values()
-                .forEach((resource, config) ->
-                        readable(config).ifPresent(read -> found.put(resource.name(), convert.apply(read))));
+        new ResourceReader(admin)
+                .requestConfigs(type, names)
+                .forEach((name, config) -> readable(config).ifPresent(read -> found.put(name, convert.apply(read))));
         return found;
     }
 

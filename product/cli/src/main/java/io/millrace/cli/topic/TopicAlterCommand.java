@@ -6,15 +6,13 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.quota.PrefixLimits;
 import io.millrace.cli.report.AdminFacts;
-import java.util.ArrayList;
+import io.millrace.migration.admin.ResourceWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.common.config.ConfigResource;
@@ -161,11 +159,8 @@ final class TopicAlterCommand extends AdminCommand {
     }
 
     private ConfigEdits configChanges() {
-        List<AlterConfigOp> changes = new ArrayList<>();
-        SettingUnits.resolve(configs)
-                .forEach((key, value) ->
-                        changes.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
-        resets.forEach(key -> changes.add(new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE)));
-        return new ConfigEdits(new ConfigResource(ConfigResource.Type.TOPIC, topic), changes);
+        return new ConfigEdits(
+                new ConfigResource(ConfigResource.Type.TOPIC, topic),
+                ResourceWriter.edits(SettingUnits.resolve(configs), resets));
     }
 }

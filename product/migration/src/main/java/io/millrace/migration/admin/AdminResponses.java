@@ -1,14 +1,10 @@
 package io.millrace.migration.admin;
 
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
 /** Waits for the responses of Kafka's admin client. */
@@ -41,12 +37,5 @@ public final class AdminResponses {
                 || failure instanceof CompletionException
                 || failure.getClass() == KafkaException.class;
         return isWrapper && cause != null ? unwrapped(cause) : failure;
-    }
-
-    /** The configuration that one broker has in effect. */
-    public static Config brokerConfig(Admin admin, int broker) {
-        var resource = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker));
-        return Objects.requireNonNull(
-                await(admin.describeConfigs(List.of(resource)).all()).get(resource));
     }
 }

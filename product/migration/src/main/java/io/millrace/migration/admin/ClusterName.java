@@ -20,7 +20,7 @@ public final class ClusterName {
     public static Optional<String> at(Admin admin, int broker) {
         try {
             return Optional.ofNullable(
-                            AdminResponses.brokerConfig(admin, broker).get(BrokerClusterKeys.NAME))
+                            new ResourceReader(admin).brokerConfig(broker).get(BrokerClusterKeys.NAME))
                     .map(ConfigEntry::value)
                     .filter(name -> !name.isEmpty());
         } catch (AuthorizationException notAllowed) {

@@ -10,7 +10,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.utils.Utils;
 
 /** Reads {@code super.users} from a broker: the principals in its configuration file and those that were added later. */
@@ -32,8 +31,7 @@ public final class SuperUsers {
     /** Whether clients can log in, although every client has full access. */
     public static boolean areMissing(Admin admin) {
         return authenticates(config(admin))
-                && AdminResponses.await(admin.describeAcls(AclBindingFilter.ANY).values())
-                        .isEmpty()
+                && new ResourceReader(admin).acls().isEmpty()
                 && of(admin).isEmpty();
     }
 
@@ -56,7 +54,7 @@ public final class SuperUsers {
     private static Config config(Admin admin) {
         Node broker =
                 AdminResponses.await(admin.describeCluster().nodes()).iterator().next();
-        return AdminResponses.brokerConfig(admin, broker.id());
+        return new ResourceReader(admin).brokerConfig(broker.id());
     }
 
     private static void add(Set<String> principals, String value) {

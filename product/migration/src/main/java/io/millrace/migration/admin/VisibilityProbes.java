@@ -1,14 +1,21 @@
 package io.millrace.migration.admin;
 
+import static io.millrace.migration.admin.AdminResponses.await;
+
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the names with which a reader finds out whether a listing is complete. Listings leave out what the user may not see without
@@ -41,5 +48,16 @@ public final class VisibilityProbes {
             }
         }
         return probes;
+    }
+
+    public static boolean isRefused(@Nullable KafkaFuture<?> answer) {
+        try {
+            await(answer);
+            return false;
+        } catch (UnknownTopicOrPartitionException | GroupIdNotFoundException visibleIfItExisted) {
+            return false;
+        } catch (AuthorizationException e) {
+            return true;
+        }
     }
 }

@@ -2,11 +2,11 @@ package io.millrace.migration.cluster;
 
 import static io.millrace.migration.admin.AdminResponses.await;
 
+import io.millrace.migration.admin.ResourceWriter;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 
@@ -14,14 +14,12 @@ import org.apache.kafka.common.TopicPartition;
 record AdminTopicChanges(Admin admin) implements TopicChanges {
     @Override
     public void increasePartitions(String topic, int count) {
-        await(admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(count)))
-                .all());
+        await(new ResourceWriter(admin).increasePartitions(Map.of(topic, count)).get(topic));
     }
 
     @Override
     public void alterConfig(String topic, List<AlterConfigOp> changes) {
-        await(admin.incrementalAlterConfigs(Map.of(TopicCopy.resource(topic), changes))
-                .all());
+        new ResourceWriter(admin).configure(TopicCopy.resource(topic), changes);
     }
 
     @Override

@@ -4,29 +4,20 @@ import static io.millrace.migration.admin.AdminResponses.await;
 
 import io.millrace.metadata.InternalTopics;
 import io.millrace.migration.admin.OffsetReader;
-import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.admin.RequestRetries;
+import io.millrace.migration.admin.ResourceReader;
 import io.millrace.migration.admin.VisibilityProbes;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.internals.Topic;
-import org.jspecify.annotations.Nullable;
 
 /** Reports it as an omission if the user of a source may not see all topics or groups. Listings leave those out without a sign. */
 public record HiddenResources(Admin admin, TransferWarnings warnings) {
@@ -39,20 +30,9 @@ public record HiddenResources(Admin admin, TransferWarnings warnings) {
                         .filter(pattern -> pattern.contains("*"))
                         .map(pattern -> pattern.substring(0, pattern.indexOf('*')))
                         .collect(Collectors.toSet());
-        SortedMap<String, String> probes =
-                VisibilityProbes.of(prefixes, readableAcls(), pattern -> Optional.of(pattern.name()));
-        probes.keySet()
-                .removeIf(name -> !Topic.isValid(name) || InternalTopics.isReserved(name) || !selection.includes(name));
-        List<String> hidden = new ArrayList<>();
-        for (List<String> piece : Pieces.of(probes.keySet())) {
-            hidden.addAll(RequestRetries.call(() -> {
-                var answers = admin.describeTopics(piece).topicNameValues();
-                return piece.stream()
-                        .filter(name -> isRefused(Objects.requireNonNull(answers.get(name))))
-                        .map(name -> probes.getOrDefault(name, name))
-                        .toList();
-            }));
-        }
+        List<String> hidden = new ResourceReader(admin)
+                .hiddenTopics(
+                        prefixes, readableAcls(), name -> !InternalTopics.isReserved(name) && selection.includes(name));
         if (!hidden.isEmpty()) {
             warnings.addOmission("The user may not see all topics with these names, so some may be left out: "
                     + String.join(", ", hidden)
@@ -67,7 +47,7 @@ public record HiddenResources(Admin admin, TransferWarnings warnings) {
                         .authorizedOperations()
                         .thenApply(operations -> Objects.requireNonNullElse(operations, Set.<AclOperation>of()))));
         if (!allowed.contains(AclOperation.DESCRIBE)
-                && RequestRetries.call(() -> isRefused(new OffsetReader(admin)
+                && RequestRetries.call(() -> VisibilityProbes.isRefused(new OffsetReader(admin)
                         .requestCommitted(List.of(VisibilityProbes.UNUSED))
                         .get(VisibilityProbes.UNUSED)))) {
             warnings.addOmission(
@@ -78,21 +58,9 @@ public record HiddenResources(Admin admin, TransferWarnings warnings) {
     /** They name the exceptions to a general permission. */
     private Set<AclBinding> readableAcls() {
         try {
-            return Set.copyOf(RequestRetries.call(
-                    () -> await(admin.describeAcls(AclBindingFilter.ANY).values())));
+            return RequestRetries.call(new ResourceReader(admin)::acls);
         } catch (SecurityDisabledException | AuthorizationException | UnsupportedVersionException notShown) {
             return Set.of();
-        }
-    }
-
-    private static boolean isRefused(@Nullable KafkaFuture<?> answer) {
-        try {
-            await(answer);
-            return false;
-        } catch (UnknownTopicOrPartitionException | GroupIdNotFoundException visibleIfItExisted) {
-            return false;
-        } catch (AuthorizationException e) {
-            return true;
         }
     }
 }

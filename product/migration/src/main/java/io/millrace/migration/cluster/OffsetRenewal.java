@@ -3,9 +3,9 @@ package io.millrace.migration.cluster;
 import static io.millrace.migration.admin.AdminResponses.await;
 
 import io.millrace.metadata.config.keys.BrokerConfigs;
-import io.millrace.migration.admin.AdminResponses;
 import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.admin.RequestRetries;
+import io.millrace.migration.admin.ResourceReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -125,8 +125,9 @@ final class OffsetRenewal {
     private Duration retention() {
         try {
             return await(admin.describeCluster().nodes()).stream()
-                    .map(node ->
-                            AdminResponses.brokerConfig(admin, node.id()).get(BrokerConfigs.OFFSETS_RETENTION_MINUTES))
+                    .map(node -> new ResourceReader(admin)
+                            .brokerConfig(node.id())
+                            .get(BrokerConfigs.OFFSETS_RETENTION_MINUTES))
                     .map(entry -> Duration.ofMinutes(Long.parseLong(entry.value())))
                     .min(Comparator.naturalOrder())
                     .orElse(RETENTION_MIN);

@@ -1,14 +1,14 @@
 package io.millrace.migration.cluster;
 
-import static io.millrace.migration.admin.AdminResponses.await;
-
+import com.google.common.collect.Sets;
 import io.millrace.metadata.config.keys.GroupConfigs;
+import io.millrace.migration.admin.AdminResponses;
 import io.millrace.migration.admin.Pieces;
+import io.millrace.migration.admin.ResourceWriter;
 import io.millrace.migration.admin.SuperUsers;
 import io.millrace.migration.records.ClusterAdmin;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,7 +16,6 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
@@ -46,6 +45,7 @@ final class PolicyCopy {
     private final Admin admin;
     private final Map<String, String> passwords;
     private final TransferWarnings warnings;
+    private final ResourceWriter writer;
     private final PolicyChanges changes;
     private ClusterPolicies copied = ClusterPolicies.NONE;
 
@@ -53,6 +53,7 @@ final class PolicyCopy {
         this.admin = admin;
         this.passwords = passwords;
         this.warnings = warnings;
+        this.writer = new ResourceWriter(admin);
         this.changes = new PolicyChanges(warnings);
     }
 
@@ -159,7 +160,7 @@ final class PolicyCopy {
                 warnings.add(
                         "The target keeps its own value instead of " + setting + ". 'millrace config set' changes it.");
             } else {
-                missing.add(TopicCopy.set(key, value));
+                missing.addAll(ResourceWriter.edits(Map.of(key, value), List.of()));
             }
         });
         missing.stream()
@@ -173,7 +174,7 @@ final class PolicyCopy {
             changes.send(
                     "settings",
                     List.of(List.of(change)),
-                    one -> admin.incrementalAlterConfigs(Map.of(resource, one)).values(),
+                    one -> writer.configure(Map.of(resource, one)),
                     _ -> change.configEntry().name() + '='
                             + change.configEntry().value() + " for " + owner);
         }
@@ -181,7 +182,7 @@ final class PolicyCopy {
 
     private void resetConfigs(ClusterPolicies source, ClusterPolicies target) {
         copied.configs().forEach((resource, before) -> {
-            List<AlterConfigOp> resets = before.entrySet().stream()
+            List<String> resets = before.entrySet().stream()
                     .filter(each ->
                             !source.configs().getOrDefault(resource, Map.of()).containsKey(each.getKey())
                                     && !LOCAL_KEYS.matcher(each.getKey()).matches()
@@ -189,23 +190,20 @@ final class PolicyCopy {
                                             .equals(target.configs()
                                                     .getOrDefault(resource, Map.of())
                                                     .get(each.getKey())))
-                    .map(each -> new AlterConfigOp(new ConfigEntry(each.getKey(), null), AlterConfigOp.OpType.DELETE))
+                    .map(Map.Entry::getKey)
                     .toList();
             changes.send(
                     "settings",
                     resets.isEmpty() ? List.of() : List.of(resets),
-                    all -> admin.incrementalAlterConfigs(Map.of(resource, all)).values(),
-                    _ -> "the reset of "
-                            + resets.stream()
-                                    .map(reset -> reset.configEntry().name())
-                                    .toList());
+                    all -> writer.configure(Map.of(resource, ResourceWriter.edits(Map.of(), all))),
+                    _ -> "the reset of " + resets);
         });
     }
 
     /** Some values are valid only together. Returns false if the target rejects them. */
     private boolean setTogether(ConfigResource resource, List<AlterConfigOp> values) {
         try {
-            await(admin.incrementalAlterConfigs(Map.of(resource, values)).all());
+            writer.configure(resource, values);
             return true;
         } catch (ApiException reportedForEachValue) {
             return false;
@@ -214,28 +212,20 @@ final class PolicyCopy {
 
     private void copyQuotas(ClusterPolicies source) {
         List<ClientQuotaAlteration> quotas = new ArrayList<>();
-        for (ClientQuotaEntity entity : allKeys(source.quotas(), copied.quotas())) {
+        for (ClientQuotaEntity entity :
+                Sets.union(source.quotas().keySet(), copied.quotas().keySet())) {
             Map<String, Double> values = source.quotas().getOrDefault(entity, Map.of());
             Map<String, Double> before = copied.quotas().getOrDefault(entity, Map.of());
             if (!values.equals(before)) {
-                quotas.add(new ClientQuotaAlteration(
-                        entity,
-                        allKeys(values, before).stream()
-                                .map(key -> new ClientQuotaAlteration.Op(key, values.get(key)))
-                                .toList()));
+                quotas.add(
+                        ResourceWriter.quotaEdits(entity, values, Sets.difference(before.keySet(), values.keySet())));
             }
         }
         changes.send(
                 "quotas",
                 Pieces.of(quotas, quota -> quota.entity().toString().length()),
-                piece -> admin.alterClientQuotas(piece).values(),
+                writer::alterQuotas,
                 entity -> entity.entries().toString());
-    }
-
-    private static <K> Set<K> allKeys(Map<K, ?> first, Map<K, ?> second) {
-        Set<K> keys = new HashSet<>(first.keySet());
-        keys.addAll(second.keySet());
-        return keys;
     }
 
     private void copyAcls(Set<AclBinding> source, Set<AclBinding> target) {
@@ -246,15 +236,14 @@ final class PolicyCopy {
         changes.send(
                 "ACLs",
                 Pieces.of(missing, PolicyCopy::length, ACLS_PER_REQUEST),
-                piece -> admin.createAcls(piece).values(),
+                writer::addAcls,
                 AclBinding::toString);
         List<AclBinding> removed = copied.acls().stream()
                 .filter(acl -> !source.contains(acl))
                 .sorted(firstBy(AclPermissionType.ALLOW))
                 .toList();
         for (List<AclBinding> piece : Pieces.of(removed, PolicyCopy::length)) {
-            await(admin.deleteAcls(piece.stream().map(AclBinding::toFilter).toList())
-                    .all());
+            writer.removeAcls(piece).values().forEach(AdminResponses::await);
         }
         if (target.stream()
                 .anyMatch(acl -> !source.contains(acl) && !copied.acls().contains(acl))) {

@@ -4,13 +4,11 @@ import static io.millrace.migration.admin.AdminResponses.await;
 
 import io.millrace.metadata.access.UserGroups;
 import io.millrace.metadata.config.keys.BrokerClusterKeys;
-import io.millrace.metadata.team.TeamLimits;
-import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.admin.RequestRetries;
+import io.millrace.migration.admin.ResourceReader;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.protocol.operation.UserGroupsReport;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,18 +18,14 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.apache.kafka.common.quota.ClientQuotaFilter;
-import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
 
 /**
  * Reads the {@link ClusterPolicies} of a running cluster, as far as its version and the user's permissions allow.
@@ -70,31 +64,16 @@ public record PolicyReader(Admin admin, String cluster, boolean required, Transf
         }
     }
 
-    public static Map<ClientQuotaEntity, Map<String, Double>> quotas(Admin admin) {
-        return await(admin.describeClientQuotas(ClientQuotaFilter.all()).entities());
-    }
-
-    /** Returns the limits of prefixes. Apache Kafka has none. */
-    public static Map<ClientQuotaEntity, Map<String, Double>> limits(Admin admin) {
-        var prefixes = ClientQuotaFilterComponent.ofEntityType(TeamLimits.ENTITY_TYPE);
-        try {
-            return await(admin.describeClientQuotas(ClientQuotaFilter.contains(List.of(prefixes)))
-                    .entities());
-        } catch (UnsupportedVersionException | InvalidRequestException unknownType) {
-            return Map.of();
-        }
-    }
-
     private Map<ClientQuotaEntity, Map<String, Double>> quotasAndLimits() {
-        Map<ClientQuotaEntity, Map<String, Double>> all = new HashMap<>(quotas(admin));
-        all.putAll(limits(admin));
+        Map<ClientQuotaEntity, Map<String, Double>> all = new HashMap<>(new ResourceReader(admin).quotas());
+        all.putAll(new ResourceReader(admin).limits());
         return all;
     }
 
     /** A cluster that has started without its authorizer has not removed its ACLs. */
     private Set<AclBinding> acls(Set<AclBinding> withoutAuthorizer) {
         try {
-            return Set.copyOf(await(admin.describeAcls(AclBindingFilter.ANY).values()));
+            return new ResourceReader(admin).acls();
         } catch (SecurityDisabledException noAuthorizer) {
             return withoutAuthorizer;
         }
@@ -113,7 +92,7 @@ public record PolicyReader(Admin admin, String cluster, boolean required, Transf
     }
 
     private Map<ConfigResource, Map<String, String>> configs() {
-        List<ConfigResource> resources = new ArrayList<>(configuredResources(admin));
+        List<ConfigResource> resources = new ArrayList<>(new ResourceReader(admin).configuredResources());
         resources.add(new ConfigResource(ConfigResource.Type.BROKER, ""));
         return configs(resources);
     }
@@ -128,10 +107,9 @@ public record PolicyReader(Admin admin, String cluster, boolean required, Transf
 
     private Map<ConfigResource, Map<String, String>> configs(List<ConfigResource> resources) {
         Map<ConfigResource, Map<String, String>> configs = new HashMap<>();
-        for (List<ConfigResource> piece : Pieces.of(resources)) {
-            await(admin.describeConfigs(piece).all())
-                    .forEach((resource, config) -> configs.put(resource, dynamicValues(resource, config)));
-        }
+        new ResourceReader(admin)
+                .configs(resources)
+                .forEach((resource, config) -> configs.put(resource, dynamicValues(resource, config)));
         configs.values().removeIf(Map::isEmpty);
         return configs;
     }
@@ -148,17 +126,5 @@ public record PolicyReader(Admin admin, String cluster, boolean required, Transf
         }
         values.remove(BrokerClusterKeys.NAME); // a copy must not pass for the original
         return values;
-    }
-
-    /** The groups and the subscriptions to client metrics that have a configuration. */
-    public static Collection<ConfigResource> configuredResources(Admin admin) {
-        try {
-            return await(admin.listConfigResources(
-                            Set.of(ConfigResource.Type.GROUP, ConfigResource.Type.CLIENT_METRICS),
-                            new ListConfigResourcesOptions())
-                    .all());
-        } catch (UnsupportedVersionException beforeKafka41) {
-            return List.of();
-        }
     }
 }

@@ -6,6 +6,7 @@ import io.millrace.metadata.config.TopicOrigin;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.admin.RequestRetries;
+import io.millrace.migration.admin.ResourceReader;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.PartitionRange;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 
 /** Reads the topics and offsets of a running cluster. Changes nothing there. */
 public final class SnapshotReader {
@@ -53,15 +55,11 @@ public final class SnapshotReader {
 
     private List<TopicDefinition> describe(List<String> names, Map<Map<String, String>, Map<String, String>> shared) {
         var descriptions = admin.describeTopics(names).topicNameValues();
-        var configs = admin.describeConfigs(
-                        names.stream().map(TopicCopy::resource).toList())
-                .values();
+        var configs = new ResourceReader(admin).requestConfigs(ConfigResource.Type.TOPIC, names);
         List<TopicDefinition> topics = names.stream()
-                .map(name ->
-                        definition(await(descriptions.get(name)), await(configs.get(TopicCopy.resource(name))), shared))
+                .map(name -> definition(await(descriptions.get(name)), await(configs.get(name)), shared))
                 .toList();
-        boolean isMillrace =
-                await(configs.get(TopicCopy.resource(names.getFirst()))).get(TopicConfigs.DURABILITY) != null;
+        boolean isMillrace = await(configs.get(names.getFirst())).get(TopicConfigs.DURABILITY) != null;
         Map<String, TopicOrigin> origins = isMillrace ? TopicOrigins.read(cluster.admin(), names) : Map.of();
         return topics.stream()
                 .map(topic -> Optional.ofNullable(origins.get(topic.name()))

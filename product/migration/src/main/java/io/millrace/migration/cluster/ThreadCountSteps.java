@@ -1,9 +1,9 @@
 package io.millrace.migration.cluster;
 
-import static io.millrace.migration.admin.AdminResponses.await;
-
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerReplicationKeys;
+import io.millrace.migration.admin.ResourceReader;
+import io.millrace.migration.admin.ResourceWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,9 +28,8 @@ record ThreadCountSteps(Admin admin, TransferWarnings warnings) {
         try {
             for (long step : between(
                     counts(key).getFirst(), Long.parseLong(wanted.value().strip()))) {
-                await(admin.incrementalAlterConfigs(
-                                Map.of(ALL_BROKERS, List.of(TopicCopy.set(key, Long.toString(step)))))
-                        .all());
+                new ResourceWriter(admin)
+                        .configure(ALL_BROKERS, ResourceWriter.edits(Map.of(key, Long.toString(step)), List.of()));
                 // Any broker may check the next step. One with a value of its own never follows.
                 for (int polls = 0; polls < POLLS_MAX && !counts(key).equals(List.of(step)); polls++) {
                     Utils.sleep(POLL_MS);
@@ -43,13 +42,11 @@ record ThreadCountSteps(Admin admin, TransferWarnings warnings) {
 
     /** Returns the distinct values of the brokers. */
     private List<Long> counts(String key) {
-        List<ConfigResource> brokers = await(admin.describeCluster().nodes()).stream()
-                .map(node -> new ConfigResource(ConfigResource.Type.BROKER, node.idString()))
-                .toList();
-        return await(admin.describeConfigs(brokers).all()).values().stream()
-                .map(config -> Long.valueOf(config.get(key).value().strip()))
-                .distinct()
-                .toList();
+        return new ResourceReader(admin)
+                .brokerConfigs().values().stream()
+                        .map(config -> Long.valueOf(config.get(key).value().strip()))
+                        .distinct()
+                        .toList();
     }
 
     private static List<Long> between(long current, long wanted) {

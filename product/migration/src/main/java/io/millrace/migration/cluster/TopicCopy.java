@@ -8,6 +8,8 @@ import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.admin.RequestRetries;
+import io.millrace.migration.admin.ResourceReader;
+import io.millrace.migration.admin.ResourceWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +25,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
@@ -66,8 +67,8 @@ final class TopicCopy {
     /** Returns the configuration that a new topic would have in the target. */
     private Config probe(Map<String, String> configs) {
         var probe = new NewTopic("defaults-" + UUID.randomUUID(), Optional.of(1), replicas).configs(configs);
-        return await(admin.createTopics(List.of(probe), new CreateTopicsOptions().validateOnly(true))
-                .config(probe.name()));
+        return await(
+                new ResourceWriter(admin, true).createTopics(List.of(probe)).config(probe.name()));
     }
 
     private boolean targetAccepts(Map<String, String> configs) {
@@ -91,10 +92,6 @@ final class TopicCopy {
 
     static ConfigResource resource(String topic) {
         return new ConfigResource(ConfigResource.Type.TOPIC, topic);
-    }
-
-    static AlterConfigOp set(String key, String value) {
-        return new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
     }
 
     /**
@@ -150,7 +147,10 @@ final class TopicCopy {
             values.putAll(origin);
             var created = new NewTopic(topic.name(), Optional.of(topic.partitions()), replicas).configs(values);
             targetIds.put(
-                    topic.name(), await(admin.createTopics(List.of(created)).topicId(topic.name())));
+                    topic.name(),
+                    await(new ResourceWriter(admin)
+                            .createTopics(List.of(created))
+                            .topicId(topic.name())));
             if (Boolean.parseBoolean(topic.own().get(TopicConfig.ERRORS_DEADLETTERQUEUE_GROUP_ENABLE_CONFIG))) {
                 warnings.add(
                         "The copy does not know which dead letters were redriven. If it has some, the first"
@@ -186,7 +186,7 @@ final class TopicCopy {
     /** A broker may not list a new topic yet. Before it denies the topic's configuration, it catches up with the controller. */
     boolean exists(String topic) {
         try {
-            await(admin.describeConfigs(List.of(resource(topic))).all());
+            var _ = new ResourceReader(admin).topicConfig(topic);
             return true;
         } catch (UnknownTopicOrPartitionException deleted) {
             return false;
@@ -217,10 +217,8 @@ final class TopicCopy {
     }
 
     private void updateConfig(TopicDefinition topic, Map<String, String> origin) {
-        ConfigResource resource = resource(topic.name());
-        Config present = RequestRetries.call(
-                () -> await(admin.describeConfigs(List.of(resource)).values().get(resource)));
-        List<AlterConfigOp> changes = new ArrayList<>();
+        Config present = RequestRetries.call(() -> new ResourceReader(admin).topicConfig(topic.name()));
+        List<String> resets = new ArrayList<>();
         Map<String, String> values = missingValues(topic, present);
         for (String key : copied.getOrDefault(topic.name(), topic).own().keySet()) {
             if (!topic.own().containsKey(key)
@@ -228,11 +226,11 @@ final class TopicCopy {
                     && present.get(key) != null
                     && !needsSetting(key, topic.inherited().get(key))) {
                 values.remove(key);
-                changes.add(new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE));
+                resets.add(key);
             }
         }
         values.putAll(origin);
-        values.forEach((key, value) -> changes.add(set(key, value)));
+        List<AlterConfigOp> changes = ResourceWriter.edits(values, resets);
         if (!changes.isEmpty()) {
             target.alterConfig(topic.name(), changes);
         }

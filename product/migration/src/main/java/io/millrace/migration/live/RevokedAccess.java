@@ -1,9 +1,8 @@
 package io.millrace.migration.live;
 
-import static io.millrace.migration.admin.AdminResponses.await;
-
 import io.millrace.metadata.access.UserGroups;
 import io.millrace.migration.admin.RequestRetries;
+import io.millrace.migration.admin.ResourceReader;
 import io.millrace.migration.cluster.ClusterPolicies;
 import io.millrace.migration.cluster.TransferWarnings;
 import java.util.List;
@@ -11,7 +10,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
@@ -59,8 +57,7 @@ final class RevokedAccess {
 
     private static boolean showsAcls(Admin source) {
         try {
-            RequestRetries.call(
-                    () -> await(source.describeAcls(AclBindingFilter.ANY).values()));
+            RequestRetries.call(() -> new ResourceReader(source).acls());
             return true;
         } catch (SecurityDisabledException | AuthorizationException noneOrReportedAlready) {
             return false;

@@ -11,6 +11,7 @@ import io.millrace.metadata.remote.RestoreOrigin;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.admin.RequestRetries;
+import io.millrace.migration.admin.ResourceReader;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.PartitionRange;
 import io.millrace.migration.records.RawBatches;
@@ -33,7 +34,6 @@ import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.OffsetNotAvailableException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
@@ -57,11 +57,8 @@ final class RestoreTarget {
      * @throws MigrationException if a broker has another URL
      */
     StoreOptions store(StoreOptions given) {
-        List<ConfigResource> brokers = await(admin.describeCluster().nodes()).stream()
-                .map(node -> new ConfigResource(ConfigResource.Type.BROKER, node.idString()))
-                .toList();
         StoreOptions completed = given;
-        for (var broker : await(admin.describeConfigs(brokers).all()).entrySet()) {
+        for (var broker : new ResourceReader(admin).brokerConfigs().entrySet()) {
             Config config = broker.getValue();
             Function<String, Optional<String>> values = key ->
                     Optional.ofNullable(config.get(key)).map(ConfigEntry::value).filter(value -> !value.isEmpty());

@@ -1,6 +1,7 @@
 package io.millrace.sql.continuous;
 
 import com.google.common.math.LongMath;
+import io.millrace.migration.admin.ResourceReader;
 import io.millrace.protocol.TimeRetention;
 import io.millrace.sql.QueryException;
 import java.util.HashMap;
@@ -13,7 +14,6 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.jspecify.annotations.Nullable;
@@ -63,11 +63,8 @@ final class OutputTopic {
     }
 
     private static Optional<Config> config(ContinuousClients clients, String topic) {
-        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         try {
-            return Optional.ofNullable(ContinuousClients.await(
-                            clients.admin().describeConfigs(List.of(resource)).all())
-                    .get(resource));
+            return Optional.of(new ResourceReader(clients.admin()).topicConfig(topic));
         } catch (TopicAuthorizationException withoutDescribeConfigs) {
             return Optional.empty();
         }

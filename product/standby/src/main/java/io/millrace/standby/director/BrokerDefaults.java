@@ -2,29 +2,22 @@ package io.millrace.standby.director;
 
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.TopicConfigs;
-import io.millrace.migration.admin.AdminResponses;
+import io.millrace.migration.admin.ResourceReader;
 import io.millrace.migration.cluster.TopicDefinition;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.common.config.ConfigResource;
 
 /** The defaults of each running broker of a cluster for the keys of {@link PinnedDefaults}. Brokers can have different ones. */
 record BrokerDefaults(Collection<Map<String, String>> byBroker) {
     static BrokerDefaults read(Admin admin) {
-        List<ConfigResource> brokers = AdminResponses.await(
-                        admin.describeCluster().nodes())
-                .stream()
-                .map(node -> new ConfigResource(ConfigResource.Type.BROKER, node.idString()))
-                .toList();
-        return new BrokerDefaults(
-                AdminResponses.await(admin.describeConfigs(brokers).all()).values().stream()
+        return new BrokerDefaults(new ResourceReader(admin)
+                .brokerConfigs().values().stream()
                         .map(BrokerDefaults::topicValues)
                         .toList());
     }

@@ -2,13 +2,11 @@ package io.millrace.standby.records;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import io.millrace.migration.admin.AdminResponses;
+import io.millrace.migration.admin.ResourceReader;
 import io.millrace.migration.records.ClusterLogs;
 import java.time.Duration;
-import java.util.List;
 import java.util.OptionalLong;
 import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 
 /** Asks the primary how it compacts a topic now. The settings of a copy can be older, by an outage or by the delay. Safe for any thread. */
@@ -22,9 +20,7 @@ final class PrimaryCompaction {
     }
 
     private static OptionalLong read(ClusterLogs primary, String topic) {
-        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        Config config = AdminResponses.await(
-                primary.admin().describeConfigs(List.of(resource)).values().get(resource));
+        Config config = new ResourceReader(primary.admin()).topicConfig(topic);
         return config.get(TopicConfig.CLEANUP_POLICY_CONFIG).value().contains(TopicConfig.CLEANUP_POLICY_COMPACT)
                 ? OptionalLong.of(Long.parseLong(config.get(TopicConfig.DELETE_RETENTION_MS_CONFIG)
                         .value()

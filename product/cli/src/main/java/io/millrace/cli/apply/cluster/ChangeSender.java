@@ -20,6 +20,7 @@ import io.millrace.formats.registry.SchemaSource;
 import io.millrace.metadata.team.TeamLimits;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.admin.Pieces;
+import io.millrace.migration.admin.ResourceWriter;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.migration.schemas.RegistryUnavailableException;
 import io.millrace.protocol.operation.UserGroupsReport;
@@ -41,24 +42,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterClientQuotasOptions;
 import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.AlterConfigsOptions;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.CreatePartitionsOptions;
-import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
-import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.PolicyViolationException;
-import org.apache.kafka.common.quota.ClientQuotaAlteration;
 
 /**
  * Sends changes, or lets the cluster check them without making them.
@@ -160,24 +153,21 @@ public record ChangeSender(
 
     /** Returns the function that waits for one change of the batch, and throws its failure. */
     private Consumer<Change> start(List<Change> batch, boolean validateOnly) {
+        var writer = new ResourceWriter(admin, validateOnly);
         return switch (batch.getFirst().request()) {
             case ChangeRequest.CreateTopic _ -> {
                 var topics = requests(
                         batch, ChangeRequest.CreateTopic.class, (name, create) -> newTopic(name, create.topic()));
-                yield byName(admin.createTopics(topics.values(), new CreateTopicsOptions().validateOnly(validateOnly))
-                        .values());
+                yield byName(writer.createTopics(topics.values()).values());
             }
-            case ChangeRequest.AddPartitions _ -> {
-                var totals = requests(
-                        batch, ChangeRequest.AddPartitions.class, (_, add) -> NewPartitions.increaseTo(add.total()));
-                yield byName(admin.createPartitions(totals, new CreatePartitionsOptions().validateOnly(validateOnly))
-                        .values());
-            }
+            case ChangeRequest.AddPartitions _ ->
+                byName(writer.increasePartitions(
+                        requests(batch, ChangeRequest.AddPartitions.class, (_, add) -> add.total())));
             case ChangeRequest.ConfigureTopic _ ->
                 configure(
                         ConfigResource.Type.TOPIC,
                         requests(batch, ChangeRequest.ConfigureTopic.class, (_, each) -> each.diff()),
-                        validateOnly);
+                        writer);
             case ChangeRequest.ConfigureQueue(var diff, var startIn) ->
                 change -> {
                     // Before the settings, because a later run takes a group with settings for a finished queue.
@@ -185,16 +175,22 @@ public record ChangeSender(
                             .flatMap(
                                     topic -> QueueSetup.start(admin, change.id().name(), topic, false))
                             .ifPresent(warning -> warnings.accept(change.id() + ": " + warning));
-                    configure(ConfigResource.Type.GROUP, Map.of(change.id().name(), diff), validateOnly)
+                    configure(ConfigResource.Type.GROUP, Map.of(change.id().name(), diff), writer)
                             .accept(change);
                 };
             case ChangeRequest.ConfigureQuota _ -> {
-                var quotas = requests(batch, ChangeRequest.ConfigureQuota.class, (_, quota) -> alteration(quota));
-                var results = admin.alterClientQuotas(
-                                quotas.values(), new AlterClientQuotasOptions().validateOnly(validateOnly))
-                        .values();
+                var quotas = requests(
+                        batch,
+                        ChangeRequest.ConfigureQuota.class,
+                        (_, quota) -> ResourceWriter.quotaEdits(
+                                quota.entity(), quota.diff().set(), quota.diff().reset()));
+                var results = writer.alterQuotas(quotas.values());
                 yield change -> await(results.get(((ChangeRequest.ConfigureQuota) change.request()).entity()));
             }
+            case ChangeRequest.AddAcl _ ->
+                byAcl(batch, request -> ((ChangeRequest.AddAcl) request).acl(), writer::addAcls);
+            case ChangeRequest.RemoveAcl _ ->
+                byAcl(batch, request -> ((ChangeRequest.RemoveAcl) request).acl(), writer::removeAcls);
             default -> validateOnly ? _ -> {} : startUnchecked(batch);
         };
     }
@@ -203,24 +199,6 @@ public record ChangeSender(
     private Consumer<Change> startUnchecked(List<Change> batch) {
         String name = batch.getFirst().id().name();
         return switch (batch.getFirst().request()) {
-            case ChangeRequest.AddAcl _ -> {
-                Function<Change, AclBinding> acl = change -> ((ChangeRequest.AddAcl) change.request()).acl();
-                var results = admin.createAcls(batch.stream().map(acl).toList()).values();
-                yield change -> await(results.get(acl.apply(change)));
-            }
-            case ChangeRequest.RemoveAcl _ -> {
-                Function<Change, AclBindingFilter> filter = change ->
-                        ((ChangeRequest.RemoveAcl) change.request()).acl().toFilter();
-                var results =
-                        admin.deleteAcls(batch.stream().map(filter).toList()).values();
-                yield change -> await(results.get(filter.apply(change)))
-                        .values()
-                        .forEach(result -> {
-                            if (result.exception() != null) {
-                                throw result.exception();
-                            }
-                        });
-            }
             case ChangeRequest.DeleteTopic _ ->
                 byName(admin.deleteTopics(
                                 batch.stream().map(change -> change.id().name()).toList())
@@ -264,6 +242,14 @@ public record ChangeSender(
         return change -> await(results.get(change.id().name()));
     }
 
+    private static Consumer<Change> byAcl(
+            List<Change> batch,
+            Function<ChangeRequest, AclBinding> acl,
+            Function<List<AclBinding>, Map<AclBinding, KafkaFuture<Void>>> send) {
+        var results = send.apply(batch.stream().map(Change::request).map(acl).toList());
+        return change -> await(results.get(acl.apply(change.request())));
+    }
+
     private static NewTopic newTopic(String name, TopicSpec topic) {
         return new NewTopic(
                         name,
@@ -274,29 +260,13 @@ public record ChangeSender(
                 .configs(topic.config());
     }
 
-    private Consumer<Change> configure(
-            ConfigResource.Type type, Map<String, SettingDiff<String>> diffs, boolean validateOnly) {
+    private static Consumer<Change> configure(
+            ConfigResource.Type type, Map<String, SettingDiff<String>> diffs, ResourceWriter writer) {
         Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
-        diffs.forEach((name, diff) -> {
-            List<AlterConfigOp> operations = new ArrayList<>();
-            diff.set()
-                    .forEach((key, value) ->
-                            operations.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
-            diff.reset()
-                    .forEach(key ->
-                            operations.add(new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE)));
-            changes.put(new ConfigResource(type, name), operations);
-        });
-        var results = admin.incrementalAlterConfigs(changes, new AlterConfigsOptions().validateOnly(validateOnly))
-                .values();
+        diffs.forEach((name, diff) ->
+                changes.put(new ConfigResource(type, name), ResourceWriter.edits(diff.set(), diff.reset())));
+        var results = writer.configure(changes);
         return change -> await(results.get(new ConfigResource(type, change.id().name())));
-    }
-
-    private static ClientQuotaAlteration alteration(ChangeRequest.ConfigureQuota quota) {
-        List<ClientQuotaAlteration.Op> operations = new ArrayList<>();
-        quota.diff().set().forEach((key, value) -> operations.add(new ClientQuotaAlteration.Op(key, value)));
-        quota.diff().reset().forEach(key -> operations.add(new ClientQuotaAlteration.Op(key, null)));
-        return new ClientQuotaAlteration(quota.entity(), operations);
     }
 
     private void alterGroups(UserGroupsReport.Change change) {

@@ -15,10 +15,9 @@ import io.millrace.cli.apply.plan.Section;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.report.AdminFacts;
 import io.millrace.formats.registry.RegistryClient;
-import io.millrace.migration.admin.AdminResponses;
 import io.millrace.migration.admin.RequestRetries;
+import io.millrace.migration.admin.ResourceReader;
 import io.millrace.migration.admin.SuperUsers;
-import io.millrace.migration.cluster.PolicyReader;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.TeamsReport;
@@ -39,7 +38,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -105,7 +103,7 @@ public final class ClusterStateReader {
             logins = logins(login, !brokerConfig.isEmpty(), Optional.empty());
         }
         if (needs(Section.QUOTAS, wanted.quotasIn(Section.QUOTAS))) {
-            orGap("the quotas", "DescribeConfigs", () -> found.quotas().putAll(PolicyReader.quotas(admin)));
+            orGap("the quotas", "DescribeConfigs", () -> found.quotas().putAll(new ResourceReader(admin).quotas()));
         }
         if (needs(Section.LIMITS, wanted.quotasIn(Section.LIMITS))) {
             orGap("the limits", "DescribeConfigs", this::readLimits);
@@ -168,7 +166,7 @@ public final class ClusterStateReader {
 
     private Map<String, String> brokerConfig(Node broker) {
         try {
-            return AdminFacts.values(AdminResponses.brokerConfig(admin, broker.id()));
+            return AdminFacts.values(new ResourceReader(admin).brokerConfig(broker.id()));
         } catch (AuthorizationException asMemberOfATeam) {
             return Map.of();
         }
@@ -177,7 +175,7 @@ public final class ClusterStateReader {
     /** They also tell which topics may be hidden from the user, so they are read whenever that is allowed. */
     private void readAcls() {
         try {
-            found.acls().addAll(await(admin.describeAcls(AclBindingFilter.ANY).values()));
+            found.acls().addAll(new ResourceReader(admin).acls());
         } catch (SecurityDisabledException | UnsupportedVersionException e) {
             unsupported.put(Section.ACLS, "The cluster takes no ACLs: " + e.getMessage());
         } catch (AuthorizationException e) {
@@ -219,7 +217,7 @@ public final class ClusterStateReader {
     }
 
     private void readLimits() {
-        var limits = PolicyReader.limits(admin);
+        var limits = new ResourceReader(admin).limits();
         found.quotas().putAll(limits);
         if (limits.isEmpty()
                 && !wanted.quotasIn(Section.LIMITS).isEmpty()

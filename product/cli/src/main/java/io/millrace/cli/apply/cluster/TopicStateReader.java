@@ -12,18 +12,15 @@ import io.millrace.cli.apply.plan.SettingText;
 import io.millrace.cli.group.QueueSetup;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.migration.admin.Pieces;
-import io.millrace.migration.admin.VisibilityProbes;
-import io.millrace.migration.cluster.PolicyReader;
+import io.millrace.migration.admin.ResourceReader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -59,7 +56,7 @@ record TopicStateReader(
         }
         List<String> hidden = new ArrayList<>();
         for (List<String> piece : Pieces.of(names)) {
-            var configs = describeConfigs(ConfigResource.Type.GROUP, piece);
+            var configs = new ResourceReader(admin).requestConfigs(ConfigResource.Type.GROUP, piece);
             for (String name : piece) {
                 try {
                     Map<String, String> config =
@@ -89,10 +86,11 @@ record TopicStateReader(
     /** Adds the names of groups that may be queues. Returns false if the user can list only some: those with offsets. */
     private boolean listQueues(Set<String> names) {
         try {
-            PolicyReader.configuredResources(admin).stream()
-                    .filter(resource -> resource.type() == ConfigResource.Type.GROUP)
-                    .map(ConfigResource::name)
-                    .forEach(names::add);
+            new ResourceReader(admin)
+                    .configuredResources().stream()
+                            .filter(resource -> resource.type() == ConfigResource.Type.GROUP)
+                            .map(ConfigResource::name)
+                            .forEach(names::add);
             return true;
         } catch (AuthorizationException e) {
             if (prefixes.has(Section.QUEUES)) {
@@ -129,20 +127,8 @@ record TopicStateReader(
     }
 
     private void probe() {
-        SortedMap<String, String> probes =
-                VisibilityProbes.of(prefixes.of(Section.TOPICS), found.acls(), pattern -> Optional.of(pattern.name()));
-        probes.keySet().removeIf(name -> !Topic.isValid(name) || ForeignTopics.contains(name));
-        List<String> hidden = new ArrayList<>();
-        for (List<String> piece : Pieces.of(probes.keySet())) {
-            var answers = admin.describeTopics(piece).topicNameValues();
-            for (String name : piece) {
-                try {
-                    var _ = describe(answers.get(name));
-                } catch (AuthorizationException e) {
-                    hidden.add(probes.getOrDefault(name, name));
-                }
-            }
-        }
+        List<String> hidden = new ResourceReader(admin)
+                .hiddenTopics(prefixes.of(Section.TOPICS), found.acls(), name -> !ForeignTopics.contains(name));
         HiddenNames.gap("You may not see all topics with these names", hidden, "Describe")
                 .ifPresent(gaps::add);
     }
@@ -158,7 +144,7 @@ record TopicStateReader(
     private void read(List<String> names, List<String> hidden) {
         Map<TopicPartition, PartitionReassignment> moves = new HashMap<>(moves());
         var descriptions = admin.describeTopics(names).topicNameValues();
-        var configs = describeConfigs(ConfigResource.Type.TOPIC, names);
+        var configs = new ResourceReader(admin).requestConfigs(ConfigResource.Type.TOPIC, names);
         List<TopicDescription> topics = new ArrayList<>();
         Map<String, Map<String, String>> settings = new HashMap<>();
         for (String name : names) {
@@ -207,17 +193,6 @@ record TopicStateReader(
         } catch (AuthorizationException | UnsupportedVersionException unknown) {
             return Map.of();
         }
-    }
-
-    private Map<String, KafkaFuture<Config>> describeConfigs(ConfigResource.Type type, List<String> names) {
-        return admin
-                .describeConfigs(names.stream()
-                        .map(name -> new ConfigResource(type, name))
-                        .toList())
-                .values()
-                .entrySet()
-                .stream()
-                .collect(Collectors.toMap(entry -> entry.getKey().name(), Map.Entry::getValue));
     }
 
     private static Map<String, String> own(Config config, ConfigEntry.ConfigSource source) {

@@ -1,5 +1,6 @@
 package io.millrace.metadata.codec;
 
+import io.millrace.metadata.legacy.ImageFormatV4;
 import io.millrace.metadata.MetadataCommand.AlterClientQuotas;
 import io.millrace.metadata.MetadataCommand.ClientQuotaChange;
 import io.millrace.metadata.MetadataCommand.DeleteAcls;

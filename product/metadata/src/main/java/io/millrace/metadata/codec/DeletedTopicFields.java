@@ -2,6 +2,8 @@ package io.millrace.metadata.codec;
 
 import static io.millrace.metadata.codec.CommandFormatV1.UUID_BYTES;
 
+import io.millrace.metadata.legacy.ImageFormatV1;
+import io.millrace.metadata.legacy.ImageFormatV5;
 import io.millrace.metadata.DeletedTopics;
 import io.millrace.metadata.DeletedTopics.Kept;
 import io.millrace.metadata.Deletion;

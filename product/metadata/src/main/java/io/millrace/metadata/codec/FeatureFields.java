@@ -1,5 +1,6 @@
 package io.millrace.metadata.codec;
 
+import io.millrace.metadata.legacy.ImageFormatV4;
 import java.util.Map;
 
 /** Versions of Kafka features inside a command or an image, see {@link ImageFormatV4}. */

@@ -1,5 +1,13 @@
 package io.millrace.metadata.codec;
 
+import io.millrace.metadata.legacy.ImageFormatV1;
+import io.millrace.metadata.legacy.ImageFormatV2;
+import io.millrace.metadata.legacy.ImageFormatV3;
+import io.millrace.metadata.legacy.ImageFormatV4;
+import io.millrace.metadata.legacy.ImageFormatV5;
+import io.millrace.metadata.legacy.ImageFormatV6;
+import io.millrace.metadata.legacy.ImageFormatV7;
+import io.millrace.metadata.legacy.ImageFormatV8;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ClusterMember;

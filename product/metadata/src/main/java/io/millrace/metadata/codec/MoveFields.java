@@ -1,5 +1,7 @@
 package io.millrace.metadata.codec;
 
+import io.millrace.metadata.legacy.ImageFormatV5;
+import io.millrace.metadata.legacy.ImageFormatV7;
 import io.millrace.metadata.MetadataCommand.MoveReplicas;
 import io.millrace.metadata.MetadataCommand.PartitionMove;
 import io.millrace.metadata.MetadataCommand.SetMaintenance;

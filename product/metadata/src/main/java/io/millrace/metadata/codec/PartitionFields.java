@@ -1,5 +1,8 @@
 package io.millrace.metadata.codec;
 
+import io.millrace.metadata.legacy.ImageFormatV1;
+import io.millrace.metadata.legacy.ImageFormatV2;
+import io.millrace.metadata.legacy.ImageFormatV5;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.PartitionImage.Reassignment;

@@ -1,5 +1,6 @@
 package io.millrace.metadata.codec;
 
+import io.millrace.metadata.legacy.ImageFormatV6;
 import io.millrace.metadata.remote.RestoreOrigin;
 import io.millrace.metadata.remote.RestorePoints;
 import io.millrace.metadata.remote.RestorePoints.KeptPoint;

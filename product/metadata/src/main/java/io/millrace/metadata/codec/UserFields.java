@@ -1,5 +1,7 @@
 package io.millrace.metadata.codec;
 
+import io.millrace.metadata.legacy.ImageFormatV3;
+import io.millrace.metadata.legacy.ImageFormatV8;
 import io.millrace.metadata.MetadataCommand.AlterUserGroups;
 import io.millrace.metadata.MetadataCommand.DeleteScramCredential;
 import io.millrace.metadata.MetadataCommand.SetScramCredential;

@@ -3,6 +3,8 @@ package io.millrace.metadata.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.metadata.legacy.ImageFormatV2;
+import io.millrace.metadata.legacy.ImageFormatV4;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;

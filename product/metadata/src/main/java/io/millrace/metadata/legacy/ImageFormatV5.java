@@ -1,8 +1,8 @@
-package io.millrace.metadata.codec;
+package io.millrace.metadata.legacy;
 
 /**
- * Version 5 of a whole image, in the notation of {@link CommandFormatV1}: {@link ImageFormatV4} followed by the state of feature level 7.
- * It is written only if there is such state. {@link MoveFields} numbers the kinds, causes and states.
+ * Version 5 of a whole image, in the notation of {@code CommandFormatV1}: {@link ImageFormatV4} followed by the state of feature level 7.
+ * It is written only if there is such state. {@code MoveFields} numbers the kinds, causes and states.
  *
  * <pre>
  * image  = ... as in version 4 ..., moves, deleted
@@ -18,14 +18,14 @@ package io.millrace.metadata.codec;
  *
  * In a partition with damaged replicas, the byte that announces further fields is 2, and {@code damaged [int32]} comes first among them.
  */
-final class ImageFormatV5 {
-    static final int VERSION = 5;
+public final class ImageFormatV5 {
+    public static final int VERSION = 5;
 
-    static final int MIN_TOPIC_MOVES_BYTES = CommandFormatV1.UUID_BYTES + 4;
-    static final int MIN_MOVE_BYTES = 4 + 1 + 4;
-    static final int MIN_BATCH_BYTES = 8 + 1 + 4 + 4;
-    static final int OUTAGE_BYTES = 4 + 1 + 8 + 1;
-    static final int MAINTENANCE_BYTES = 4 + 8;
+    public static final int MIN_TOPIC_MOVES_BYTES = 16 + 4;
+    public static final int MIN_MOVE_BYTES = 4 + 1 + 4;
+    public static final int MIN_BATCH_BYTES = 8 + 1 + 4 + 4;
+    public static final int OUTAGE_BYTES = 4 + 1 + 8 + 1;
+    public static final int MAINTENANCE_BYTES = 4 + 8;
 
     private ImageFormatV5() {}
 }

@@ -1,7 +1,7 @@
-package io.millrace.metadata.codec;
+package io.millrace.metadata.legacy;
 
 /**
- * Version 1 of the binary format of cluster images, in the notation of {@link CommandFormatV1}. Brokers are sorted by id, topics by name, and
+ * Version 1 of the binary format of cluster images, in the notation of {@code CommandFormatV1}. Brokers are sorted by id, topics by name, and
  * configurations by resource type and name.
  *
  * <pre>
@@ -12,13 +12,13 @@ package io.millrace.metadata.codec;
  * config     = resourceType int8, resourceName string, values [key string, value string]
  * </pre>
  */
-final class ImageFormatV1 {
-    static final int VERSION = 1;
+public final class ImageFormatV1 {
+    public static final int VERSION = 1;
 
-    static final int MIN_BROKER_BYTES = 4 + 16 + 8 + 4 + 4 + 1;
-    static final int MIN_TOPIC_BYTES = 4 + 16 + 4;
-    static final int MIN_PARTITION_BYTES = 4 + 4 + 4 + 4 + 4;
-    static final int MIN_CONFIG_BYTES = 1 + 4 + 4;
+    public static final int MIN_BROKER_BYTES = 4 + 16 + 8 + 4 + 4 + 1;
+    public static final int MIN_TOPIC_BYTES = 4 + 16 + 4;
+    public static final int MIN_PARTITION_BYTES = 4 + 4 + 4 + 4 + 4;
+    public static final int MIN_CONFIG_BYTES = 1 + 4 + 4;
 
     private ImageFormatV1() {}
 }

@@ -1,7 +1,7 @@
-package io.millrace.metadata.codec;
+package io.millrace.metadata.legacy;
 
 /**
- * Version 6 of a whole image, in the notation of {@link CommandFormatV1}: {@link ImageFormatV5} followed by the state of tiered storage.
+ * Version 6 of a whole image, in the notation of {@code CommandFormatV1}: {@link ImageFormatV5} followed by the state of tiered storage.
  * It is written only if there is such state.
  *
  * <pre>
@@ -16,12 +16,12 @@ package io.millrace.metadata.codec;
  * origin        = clusterId uuid, point int64, timeMs int64, producerIds int64, complete int8, running int8
  * </pre>
  */
-final class ImageFormatV6 {
-    static final int VERSION = 6;
+public final class ImageFormatV6 {
+    public static final int VERSION = 6;
 
-    static final int MIN_TOPIC_BYTES = CommandFormatV1.UUID_BYTES + 4 + 8 + 4;
-    static final int MIN_LOG_BYTES = 4 + 4 + 9 * 8;
-    static final int MIN_DISCARDED_BYTES = 4 + 8;
+    public static final int MIN_TOPIC_BYTES = 16 + 4 + 8 + 4;
+    public static final int MIN_LOG_BYTES = 4 + 4 + 9 * 8;
+    public static final int MIN_DISCARDED_BYTES = 4 + 8;
 
     private ImageFormatV6() {}
 }

@@ -1,7 +1,7 @@
-package io.millrace.metadata.codec;
+package io.millrace.metadata.legacy;
 
 /**
- * Version 4 of a whole image, in the notation of {@link CommandFormatV1}: {@link ImageFormatV3} followed by ACLs, client quotas,
+ * Version 4 of a whole image, in the notation of {@code CommandFormatV1}: {@link ImageFormatV3} followed by ACLs, client quotas,
  * delegation tokens and feature versions. It is written only if there are any of them, so that older programs can read the images of
  * clusters at their feature level.
  *
@@ -14,16 +14,16 @@ package io.millrace.metadata.codec;
  * principal  = type string, name string
  * </pre>
  */
-final class ImageFormatV4 {
-    static final int VERSION = 4;
+public final class ImageFormatV4 {
+    public static final int VERSION = 4;
 
-    static final int MIN_ACL_BYTES = 1 + 1 + 4 + 4 + 4 + 1 + 1;
-    static final int MIN_ENTITY_PART_BYTES = 4 + 4;
-    static final int MIN_QUOTA_VALUE_BYTES = 4 + 8;
-    static final int MIN_QUOTA_BYTES = 4 + 4;
-    static final int MIN_PRINCIPAL_BYTES = 4 + 4;
-    static final int MIN_TOKEN_BYTES = 4 + 2 * MIN_PRINCIPAL_BYTES + 4 + 3 * 8;
-    static final int MIN_FEATURE_BYTES = 4 + 4;
+    public static final int MIN_ACL_BYTES = 1 + 1 + 4 + 4 + 4 + 1 + 1;
+    public static final int MIN_ENTITY_PART_BYTES = 4 + 4;
+    public static final int MIN_QUOTA_VALUE_BYTES = 4 + 8;
+    public static final int MIN_QUOTA_BYTES = 4 + 4;
+    public static final int MIN_PRINCIPAL_BYTES = 4 + 4;
+    public static final int MIN_TOKEN_BYTES = 4 + 2 * MIN_PRINCIPAL_BYTES + 4 + 3 * 8;
+    public static final int MIN_FEATURE_BYTES = 4 + 4;
 
     private ImageFormatV4() {}
 }

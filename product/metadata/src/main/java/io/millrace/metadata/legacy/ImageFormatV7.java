@@ -1,7 +1,7 @@
-package io.millrace.metadata.codec;
+package io.millrace.metadata.legacy;
 
 /**
- * Version 7 of a whole image, in the notation of {@link CommandFormatV1}: {@link ImageFormatV6} followed by the state of feature level 9.
+ * Version 7 of a whole image, in the notation of {@code CommandFormatV1}: {@link ImageFormatV6} followed by the state of feature level 9.
  * It is written only if there is such state.
  *
  * <pre>
@@ -10,12 +10,12 @@ package io.millrace.metadata.codec;
  * result = cancelled int8, total int32, done int32, bytes int64
  * </pre>
  */
-final class ImageFormatV7 {
-    static final int VERSION = 7;
+public final class ImageFormatV7 {
+    public static final int VERSION = 7;
 
-    static final int MIN_REQUEST_BYTES = 2 * 8 + 5 * 4;
-    static final int MIN_STEP_BYTES = 4 * 4 + 8;
-    static final int RESULT_BYTES = 1 + 2 * 4 + 8;
+    public static final int MIN_REQUEST_BYTES = 2 * 8 + 5 * 4;
+    public static final int MIN_STEP_BYTES = 4 * 4 + 8;
+    public static final int RESULT_BYTES = 1 + 2 * 4 + 8;
 
     private ImageFormatV7() {}
 }

@@ -1,5 +1,6 @@
 package io.millrace.metadata.codec;
 
+import io.millrace.metadata.legacy.OldImageFormats;
 import io.millrace.metadata.legacy.ImageFormatV1;
 import io.millrace.metadata.legacy.ImageFormatV2;
 import io.millrace.metadata.legacy.ImageFormatV3;
@@ -44,7 +45,7 @@ public final class ImageCodec {
     public static byte[] encode(ClusterImage image) {
         return image.featureLevel() >= FeatureLevel.TYPED_STATE
                 ? encode(image, ImageFormatV9.VERSION)
-                : encode(HiddenKeyConversion.toHiddenKeys(image), format(image));
+                : encode(HiddenKeyConversion.toHiddenKeys(image), OldImageFormats.oldestFor(image));
     }
 
     private static byte[] encode(ClusterImage image, int format) {
@@ -88,28 +89,6 @@ public final class ImageCodec {
             StateFields.write(out, image.deleted());
         }
         return out.toBytes();
-    }
-
-    /** The oldest format that can hold the image. */
-    private static int format(ClusterImage image) {
-        if (!image.access().groups().equals(UserGroups.EMPTY)) {
-            return ImageFormatV8.VERSION;
-        }
-        if (!image.deleted().discarded().isEmpty() || !image.moves().requests().isEmpty()) {
-            return ImageFormatV7.VERSION;
-        }
-        if (!image.remote().equals(RemoteImage.EMPTY)) {
-            return ImageFormatV6.VERSION;
-        }
-        if (!image.moves().equals(MoveImage.EMPTY)
-                || PartitionFields.hasDamage(image)
-                || !image.deleted().isEmpty()) {
-            return ImageFormatV5.VERSION;
-        }
-        if (!image.access().isEmpty() || !image.features().isEmpty()) {
-            return ImageFormatV4.VERSION;
-        }
-        return image.users().isEmpty() ? ImageFormatV2.VERSION : ImageFormatV3.VERSION;
     }
 
     /** @throws MetadataFormatException if the bytes are damaged, or were written by a newer version */

@@ -45,13 +45,6 @@ final class PartitionFields {
         return hasMore(partition) ? MORE : BASIC;
     }
 
-    /** Whether a partition needs {@link ImageFormatV5}. */
-    static boolean hasDamage(ClusterImage image) {
-        return image.topics().values().stream()
-                .flatMap(topic -> topic.partitions().stream())
-                .anyMatch(partition -> fields(partition) == MORE_AND_DAMAGE);
-    }
-
     private static boolean hasMore(PartitionImage partition) {
         return !partition.recovery().equals(Recovery.NONE)
                 || !partition.reassignment().equals(Reassignment.NONE)

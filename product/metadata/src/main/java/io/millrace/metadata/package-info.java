@@ -8,6 +8,7 @@
  * </pre>
  *
  * Commands contain all times and random values that they need, so that every broker that applies the same log has the same image.
+ * The configuration in the image has only what users set. {@link io.millrace.metadata.StateParts} lists what brokers store for themselves.
  */
 @NullMarked
 package io.millrace.metadata;

@@ -1,7 +1,7 @@
 package io.millrace.metadata.codec;
 
 import static io.millrace.metadata.codec.CommandFormatV1.UUID_BYTES;
-import static io.millrace.metadata.codec.ImageFormatV6.MIN_LOG_BYTES;
+import static io.millrace.metadata.legacy.ImageFormatV6.MIN_LOG_BYTES;
 
 import io.millrace.metadata.legacy.ImageFormatV6;
 import io.millrace.metadata.MetadataCommand.CommitRemoteLogs;

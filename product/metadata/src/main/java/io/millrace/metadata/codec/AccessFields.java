@@ -1,12 +1,12 @@
 package io.millrace.metadata.codec;
 
-import io.millrace.metadata.legacy.ImageFormatV4;
 import io.millrace.metadata.MetadataCommand.AlterClientQuotas;
 import io.millrace.metadata.MetadataCommand.ClientQuotaChange;
 import io.millrace.metadata.MetadataCommand.DeleteAcls;
 import io.millrace.metadata.access.AccessImage;
 import io.millrace.metadata.access.DelegationTokenImage;
 import io.millrace.metadata.access.UserGroups;
+import io.millrace.metadata.legacy.ImageFormatV4;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;

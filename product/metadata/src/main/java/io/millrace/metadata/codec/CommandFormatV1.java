@@ -1,11 +1,11 @@
 package io.millrace.metadata.codec;
 
+import io.millrace.metadata.FeatureLevelRange;
 import io.millrace.metadata.legacy.ImageFormatV3;
 import io.millrace.metadata.legacy.ImageFormatV4;
 import io.millrace.metadata.legacy.ImageFormatV5;
 import io.millrace.metadata.legacy.ImageFormatV6;
 import io.millrace.metadata.legacy.ImageFormatV7;
-import io.millrace.metadata.FeatureLevelRange;
 
 /**
  * Version 1 of the binary format of commands.

@@ -2,8 +2,6 @@ package io.millrace.metadata.codec;
 
 import static io.millrace.metadata.codec.CommandFormatV1.UUID_BYTES;
 
-import io.millrace.metadata.legacy.ImageFormatV1;
-import io.millrace.metadata.legacy.ImageFormatV5;
 import io.millrace.metadata.DeletedTopics;
 import io.millrace.metadata.DeletedTopics.Kept;
 import io.millrace.metadata.Deletion;
@@ -14,6 +12,8 @@ import io.millrace.metadata.MetadataCommand.RecordTransactionOutcome;
 import io.millrace.metadata.MetadataCommand.RecordUnknownTopics;
 import io.millrace.metadata.MetadataCommand.RestoreTopic;
 import io.millrace.metadata.MetadataCommand.UnknownTopic;
+import io.millrace.metadata.legacy.ImageFormatV1;
+import io.millrace.metadata.legacy.ImageFormatV5;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,10 +1,10 @@
 package io.millrace.metadata.codec;
 
-import io.millrace.metadata.legacy.ImageFormatV5;
-import io.millrace.metadata.legacy.ImageFormatV7;
 import io.millrace.metadata.MetadataCommand.MoveReplicas;
 import io.millrace.metadata.MetadataCommand.PartitionMove;
 import io.millrace.metadata.MetadataCommand.SetMaintenance;
+import io.millrace.metadata.legacy.ImageFormatV5;
+import io.millrace.metadata.legacy.ImageFormatV7;
 import io.millrace.metadata.move.MoveImage;
 import io.millrace.metadata.move.MoveImage.AutomaticMove;
 import io.millrace.metadata.move.MoveImage.MoveBatch;

@@ -1,12 +1,11 @@
 package io.millrace.metadata.codec;
 
-import io.millrace.metadata.legacy.ImageFormatV1;
-import io.millrace.metadata.legacy.ImageFormatV2;
-import io.millrace.metadata.legacy.ImageFormatV5;
-import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.PartitionImage.Reassignment;
 import io.millrace.metadata.PartitionImage.Recovery;
+import io.millrace.metadata.legacy.ImageFormatV1;
+import io.millrace.metadata.legacy.ImageFormatV2;
+import io.millrace.metadata.legacy.ImageFormatV5;
 import java.util.List;
 
 /** Reads and writes the partitions of an image, in the formats of {@link ImageFormatV1}, {@link ImageFormatV2} and {@link ImageFormatV5}. */

@@ -3,13 +3,13 @@ package io.millrace.metadata.codec;
 import static io.millrace.metadata.codec.CommandFormatV1.UUID_BYTES;
 import static io.millrace.metadata.legacy.ImageFormatV6.MIN_LOG_BYTES;
 
-import io.millrace.metadata.legacy.ImageFormatV6;
 import io.millrace.metadata.MetadataCommand.CommitRemoteLogs;
 import io.millrace.metadata.MetadataCommand.InheritRemoteLogs;
 import io.millrace.metadata.MetadataCommand.InheritedLog;
 import io.millrace.metadata.MetadataCommand.RecordRemoteSweeps;
 import io.millrace.metadata.MetadataCommand.RemoteLogChange;
 import io.millrace.metadata.MetadataCommand.RemoteSweep;
+import io.millrace.metadata.legacy.ImageFormatV6;
 import io.millrace.metadata.remote.CommittedLog;
 import io.millrace.metadata.remote.RemoteImage;
 import io.millrace.metadata.remote.RemoteLog;

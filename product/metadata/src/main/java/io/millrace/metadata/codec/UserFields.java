@@ -1,12 +1,12 @@
 package io.millrace.metadata.codec;
 
-import io.millrace.metadata.legacy.ImageFormatV3;
-import io.millrace.metadata.legacy.ImageFormatV8;
 import io.millrace.metadata.MetadataCommand.AlterUserGroups;
 import io.millrace.metadata.MetadataCommand.DeleteScramCredential;
 import io.millrace.metadata.MetadataCommand.SetScramCredential;
 import io.millrace.metadata.StoredScramCredential;
 import io.millrace.metadata.access.UserGroups;
+import io.millrace.metadata.legacy.ImageFormatV3;
+import io.millrace.metadata.legacy.ImageFormatV8;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -3,8 +3,6 @@ package io.millrace.metadata.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.metadata.legacy.ImageFormatV2;
-import io.millrace.metadata.legacy.ImageFormatV4;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
@@ -18,6 +16,8 @@ import io.millrace.metadata.MetadataCommand.SetDelegationToken;
 import io.millrace.metadata.MetadataCommand.SetFeatureVersions;
 import io.millrace.metadata.access.DelegationTokenImage;
 import io.millrace.metadata.command.CommandProcessor;
+import io.millrace.metadata.legacy.ImageFormatV2;
+import io.millrace.metadata.legacy.ImageFormatV4;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.HexFormat;

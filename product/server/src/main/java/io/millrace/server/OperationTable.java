@@ -6,6 +6,7 @@ import io.millrace.admin.CancelMovesOperation;
 import io.millrace.admin.CheckPasswordsOperation;
 import io.millrace.admin.DescribeLoginOperation;
 import io.millrace.admin.DescribeMovesOperation;
+import io.millrace.admin.DescribeRecordTimesOperation;
 import io.millrace.admin.DescribeUserGroupsOperation;
 import io.millrace.admin.DiscardOperation;
 import io.millrace.admin.FreeTopicOperation;
@@ -84,6 +85,7 @@ final class OperationTable {
         all.add(CheckConnectorOperation.comparison(workers));
         all.add(new DescribeLoginOperation(log));
         all.add(new DescribeMovesOperation(log));
+        all.add(new DescribeRecordTimesOperation(log, metadata.config()));
         all.add(new DescribeTeamsOperation(log, metadata.teams()::teams, teams));
         all.add(new DescribeUserGroupsOperation(log, extensions.administrators()));
         all.add(new DiscardOperation(brokers.replication().replicas(), settings.deleteTopics()));

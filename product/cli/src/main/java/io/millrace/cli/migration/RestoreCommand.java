@@ -68,7 +68,7 @@ public final class RestoreCommand extends TransferCommand {
     @Option(
             names = "--allow-expired",
             description =
-                    "Restore although records have become older than their topic's retention.ms. The broker deletes them.")
+                    "Restore although retention deletes all records, or some of a backup that is older than two days.")
     boolean allowExpired;
 
     @Mixin

@@ -1,17 +1,23 @@
 package io.millrace.cli.record;
 
+import io.millrace.api.admin.DescribeRecordTimesCall;
+import io.millrace.api.admin.DescribeRecordTimesCall.Response;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.CommandErrors;
 import io.millrace.migration.admin.AdminResponses;
+import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.protocol.TimeRetention;
 import io.millrace.system.Amounts;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.config.ConfigResource;
@@ -28,19 +34,19 @@ final class OldTimestamps {
     private static final long AGE_MS_MIN = 60_000;
 
     private static final long RETRY_MS = 100;
+    private static final TimeRetention KAFKA_DEFAULT = new TimeRetention(Duration.ofDays(7).toMillis());
 
     private final ClientOptions client;
     private final String topic;
     private final boolean needsTimes;
-    private final PrintWriter err;
-    private @Nullable Map<String, String> config;
+    private @Nullable Response times;
+    private boolean isRetentionAssumed;
 
     /** @param needsTimes true if the user has asked for the times of the records, with {@code --time-field} */
-    OldTimestamps(ClientOptions client, String topic, boolean needsTimes, PrintWriter err) {
+    OldTimestamps(ClientOptions client, String topic, boolean needsTimes) {
         this.client = client;
         this.topic = topic;
         this.needsTimes = needsTimes;
-        this.err = err;
     }
 
     /** @throws CliException with the command that makes the topic keep the record */
@@ -49,12 +55,12 @@ final class OldTimestamps {
         if (timestampMs == null || nowMs - timestampMs < AGE_MS_MIN) {
             return;
         }
-        if (config == null) {
+        if (times == null) {
             producer.partitionsFor(topic); // creates a missing topic, as its first record would
-            config = readConfig();
+            times = readTimes();
         }
         String change = "millrace config set --topic " + topic + ' ';
-        if (TimestampType.LOG_APPEND_TIME.name.equals(config.get(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG))) {
+        if (times.isReplaced()) {
             if (needsTimes) {
                 throw CliException.failed("Topic " + topic
                         + " would replace the time of --time-field with the time of arrival. To keep the times, run: "
@@ -62,27 +68,27 @@ final class OldTimestamps {
             }
             return;
         }
-        TimeRetention retention = TimeRetention.of(config::get);
+        TimeRetention retention = times.retention();
         if (retention.hasExpired(timestampMs, nowMs)) {
+            if (isRetentionAssumed) {
+                throw CliException.failed("Its time is " + Instant.ofEpochMilli(timestampMs)
+                        + ", so Kafka's default retention would delete it. To check the retention of topic " + topic
+                        + ", you need the operation DescribeConfigs on it.");
+            }
             throw CliException.failed("Its time is " + Instant.ofEpochMilli(timestampMs) + ", and topic " + topic
                     + " keeps records for " + Amounts.duration(retention.retentionMs())
                     + ", so retention would delete it. To keep such records, run: " + change + "retention.ms=-1");
         }
     }
 
-    private Map<String, String> readConfig() {
-        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    private Response readTimes() {
         try (Admin admin = client.admin()) {
             // The broker that answers may learn of a new topic a moment later.
             for (long waitedMs = 0; ; waitedMs += RETRY_MS) {
                 try {
-                    return AdminResponses.await(admin.describeConfigs(List.of(resource))
-                                    .values()
-                                    .get(resource))
-                            .entries()
-                            .stream()
-                            .filter(entry -> entry.value() != null)
-                            .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
+                    return ClusterAdmin.operations(admin)
+                            .find(DescribeRecordTimesCall.TYPE, new DescribeRecordTimesCall.Request(topic))
+                            .orElseGet(() -> describeConfig(admin));
                 } catch (UnknownTopicOrPartitionException e) {
                     if (waitedMs > client.timeoutMs()) {
                         throw e;
@@ -90,11 +96,18 @@ final class OldTimestamps {
                     Utils.sleep(RETRY_MS);
                 }
             }
+        }
+    }
+
+    /** For Apache Kafka. */
+    private Response describeConfig(Admin admin) {
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        try {
+            Config config = AdminResponses.await(admin.describeConfigs(List.of(resource)).values().get(resource));
+            return Response.of(key -> Optional.ofNullable(config.get(key)).map(ConfigEntry::value).orElse(null));
         } catch (AuthorizationException e) {
-            err.println("millrace: Cannot check whether retention.ms of " + topic + " keeps records as old as these: "
-                    + CommandErrors.explain(e).getMessage());
-            err.flush();
-            return Map.of();
+            isRetentionAssumed = true;
+            return new Response(KAFKA_DEFAULT, false);
         }
     }
 }

@@ -159,7 +159,7 @@ public final class ProduceCommand extends CliCommand {
     }
 
     private RecordPreparation preparation() {
-        var timestamps = new OldTimestamps(client, topic, inputOptions.timeField != null, err());
+        var timestamps = new OldTimestamps(client, topic, inputOptions.timeField != null);
         boolean hasPartitioner = placement.partitioner != null;
         var warned = new AtomicBoolean();
         return (parsed, isCopy, producer) -> {

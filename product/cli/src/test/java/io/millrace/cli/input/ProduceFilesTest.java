@@ -335,6 +335,22 @@ class ProduceFilesTest {
     }
 
     @Test
+    void checksOldTimesForAUserWhoMayOnlyWrite(@TempDir Path data) throws IOException {
+        Map<String, String> settings = Map.of("super.users", "User:admin", "allow.everyone.if.no.acl.found", "true");
+        try (var guarded = new LocalCluster(data, settings)) {
+            guarded.run("topic create times.kept --config retention.ms=-1");
+            guarded.run("topic create times.week");
+            guarded.run("acl add --user ANONYMOUS --write --topic times.kept --topic times.week");
+            String options = " --time-field at --file " + write("written", "{\"at\":1580472000500}");
+            guarded.run(ExitCode.FAILED, "config list --topic times.week");
+
+            assertThat(guarded.run(ExitCode.FAILED, "produce times.week" + options))
+                    .contains("retention would delete it");
+            assertThat(guarded.run("produce times.kept" + options)).doesNotContain("retention");
+        }
+    }
+
+    @Test
     void refusesOldTimesOnlyIfTheTopicDoesNotKeepThem() throws IOException {
         String produce = "produce kept --time-field at --file " + write("kept", "{\"at\":1580472000500}");
         cluster.run("topic create kept --config retention.ms=-1");

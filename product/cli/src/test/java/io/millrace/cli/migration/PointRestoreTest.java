@@ -190,8 +190,7 @@ class PointRestoreTest {
         stopAll();
         LocalCluster target = start("log.retention.check.interval.ms", "10");
 
-        assertThat(target.run(ExitCode.FAILED, "restore " + url())).contains("retention.ms: 1 of 1 in finished.");
-        target.run("restore --allow-expired " + url());
+        assertThat(target.run("restore " + url())).contains("retention.ms: 1 of 1 in finished.");
         target.awaitRetention();
 
         assertThat(target.read("backlog")).containsExactly("0:job");

@@ -7,6 +7,7 @@ import io.millrace.migration.records.RawBatches;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.TimeRetention;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,13 +19,17 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Checks before a restore what retention is going to delete of it. Restored records keep their timestamps. Only those may go without
- * the user's consent that had expired already when they were saved, and never all of a topic.
+ * Checks before a restore what retention is going to delete of it. Restored records keep their timestamps. Some may go without
+ * the user's consent. A recent backup replaces a lost cluster, so it may lose the records that this cluster would have deleted by now. An
+ * older one is restored for its old records, so it may lose only those that had expired when it was saved. Neither may lose all records.
  *
  * @param accepted whether the user has accepted any such loss
  */
 public record ExpiredRecords(boolean accepted, TransferWarnings warnings) {
     private static final int NAMED_MAX = 20;
+
+    /** Covers the last nightly backup, also if the restore takes place a day after the loss. */
+    private static final Duration RECENT = Duration.ofDays(2);
 
     /** Finds the records at the start of a partition that retention deletes. */
     @FunctionalInterface
@@ -81,14 +86,18 @@ public record ExpiredRecords(boolean accepted, TransferWarnings warnings) {
     /**
      * @param savedMs the time of the backup or point; 0 if it is not known
      * @param topicConfig replaces the saved configuration of each topic
-     * @throws MigrationException if a topic would lose records that were within its retention at that time, or all its records
+     * @throws MigrationException if the loss needs the user's consent
      */
     public void check(ClusterSnapshot saved, long savedMs, Map<String, String> topicConfig, Search search) {
-        Map<String, Expiry> topics = expired(saved.withTopicConfig(topicConfig), search, System.currentTimeMillis());
-        Map<String, Expiry> before = expired(saved.only(topics.keySet()), search, savedMs);
+        long nowMs = System.currentTimeMillis();
+        Map<String, Expiry> topics = expired(saved.withTopicConfig(topicConfig), search, nowMs);
         Map<String, Expiry> lost = new TreeMap<>(topics);
-        before.forEach((topic, then) -> lost.computeIfPresent(
-                topic, (_, now) -> now.expired() > then.expired() || now.expired() == now.all() ? now : null));
+        if (!leavesNothing(saved, topics)) {
+            long expectedAtMs = nowMs - savedMs <= RECENT.toMillis() ? nowMs : savedMs;
+            expired(saved.only(topics.keySet()), search, expectedAtMs)
+                    .forEach((topic, expected) ->
+                            lost.computeIfPresent(topic, (_, now) -> now.expired() > expected.expired() ? now : null));
+        }
         if (!accepted && !lost.isEmpty()) {
             throw new MigrationException(
                     "Within minutes, the broker would delete the restored records that are older than their topic's retention.ms: "
@@ -100,6 +109,11 @@ public record ExpiredRecords(boolean accepted, TransferWarnings warnings) {
             warnings.add("The broker deletes the restored records that are older than their topic's retention.ms: "
                     + describe(topics) + '.');
         }
+    }
+
+    private static boolean leavesNothing(ClusterSnapshot saved, Map<String, Expiry> expired) {
+        return expired.values().stream().allMatch(topic -> topic.expired() == topic.all())
+                && saved.without(expired.keySet()).ranges().stream().allMatch(range -> range.offsets() == 0);
     }
 
     /** Returns the topics that have expired records at a time. */

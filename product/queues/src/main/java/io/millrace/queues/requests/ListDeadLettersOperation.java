@@ -15,8 +15,10 @@ import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.broker.operation.Place;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.TopicOrigin;
+import io.millrace.metadata.standby.CopyMark;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.system.UntrustedText;
 import java.io.IOException;
@@ -89,7 +91,7 @@ public record ListDeadLettersOperation(ShareRequests requests) implements Operat
         long start = log.log().logStartOffset();
         ClusterImage image = requests.image().get();
         var contents =
-                new PageContents(request.group(), image, request.copiedSinceMs().orElse(Long.MIN_VALUE));
+                new PageContents(request.group(), image, request.copiedSinceMs().orElse(Long.MIN_VALUE), promotedAt(image, name, request.partition()));
         Scan scan = scan(log, contents, Math.max(request.offset(), start), end);
         var positions = new RedrivePositions(
                 requests.partitions().environment(), request.group(), topic.id(), request.partition());
@@ -105,6 +107,12 @@ public record ListDeadLettersOperation(ShareRequests requests) implements Operat
                 end,
                 scan.bySource(),
                 Math.max(0, start - position)));
+    }
+
+    /** Returns the end of a partition when this cluster was last promoted, or 0. The other cluster may have redriven any earlier letter. */
+    private static long promotedAt(ClusterImage image, String topic, int partition) {
+        CopyMark.Rewind rewind = StandbyMarks.of(image, topic).rewind();
+        return rewind.isPromotion() ? rewind.endOf(partition, -1).orElse(0) : 0;
     }
 
     /** A copy lacks the positions of its source's redrives, so its first redrive would repeat jobs that were finished long ago. Blocks. */
@@ -130,7 +138,7 @@ public record ListDeadLettersOperation(ShareRequests requests) implements Operat
 
     /** Reads one page of the letters of a group. Blocks. */
     static Scan scan(LedLog log, String group, ClusterImage image, long from, long end) throws IOException {
-        return scan(log, new PageContents(group, image, Long.MIN_VALUE), from, end);
+        return scan(log, new PageContents(group, image, Long.MIN_VALUE, 0), from, end);
     }
 
     private static Scan scan(LedLog log, PageContents page, long from, long end) throws IOException {
@@ -154,6 +162,7 @@ public record ListDeadLettersOperation(ShareRequests requests) implements Operat
         private final String group;
         private final ClusterImage image;
         private final long copiedSinceMs;
+        private final long promotedAt;
         private final Map<Source, List<Letter>> letters = new LinkedHashMap<>();
         /** The offset of the last letter that was written before the topic of its record was copied. */
         private final Map<Source, Long> lastCopied = new HashMap<>();
@@ -161,7 +170,8 @@ public record ListDeadLettersOperation(ShareRequests requests) implements Operat
         private int records;
         private long bytes;
 
-        PageContents(String group, ClusterImage image, long copiedSinceMs) {
+        PageContents(String group, ClusterImage image, long copiedSinceMs, long promotedAt) {
+            this.promotedAt = promotedAt;
             this.copiedSinceMs = copiedSinceMs;
             this.image = image;
             this.group = group;
@@ -182,11 +192,11 @@ public record ListDeadLettersOperation(ShareRequests requests) implements Operat
             String topicId = text(headers, TOPIC_ID_HEADER);
             // Letters of Apache Kafka and of older brokers have no id. Copied letters have that of another cluster.
             List<String> sourceIds = sourceIds(topic);
-            boolean isCopied = false;
+            boolean isCopied = record.offset() < promotedAt;
             if (topicId.isEmpty() || sourceIds.contains(topicId)) {
                 String ownId =
                         image.topic(topic).map(found -> found.id().toString()).orElse("");
-                isCopied = !sourceIds.isEmpty() && !topicId.equals(ownId);
+                isCopied |= !sourceIds.isEmpty() && !topicId.equals(ownId);
                 topicId = ownId;
             }
             String partition = text(headers, HEADER_PREFIX + "partition");

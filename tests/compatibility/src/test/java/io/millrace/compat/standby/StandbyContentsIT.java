@@ -203,6 +203,38 @@ class StandbyContentsIT {
     }
 
     @Test
+    void letterThatWasRedrivenAfterASwitchDoesNotReturnAfterTheWayBack(@TempDir Path first, @TempDir Path second) {
+        try (var east = withBucket("contents-primary", first);
+                var west = withBucket("contents-standby", second)) {
+            east.millrace("topic", "create", "jobs", "--partitions", "1").assertSucceeded();
+            east.millrace("queue", "create", "workers", "--topic", "jobs").assertSucceeded();
+            reject(east, "early", 1);
+            west.follow(east);
+            west.awaitCut();
+            west.millrace("standby", "promote").assertSucceeded();
+            west.millrace("queue", "redrive", "workers", "--copied-since", "beginning")
+                    .assertSucceeded();
+            assertThat(take(west, "--count", "1")).containsExactly("early");
+            east.awaitCut();
+            east.millrace("standby", "promote").assertSucceeded();
+            reject(east, "late", 2);
+
+            assertThat(east.millrace("queue", "redrive", "workers").err()).contains("--copied-since TIME");
+
+            east.millrace("queue", "redrive", "workers", "--copied-since", "end").assertSucceeded();
+            assertThat(take(east, "--count", "1")).containsExactly("late");
+        }
+    }
+
+    private static void reject(Region region, String job, int letters) {
+        region.write("jobs", List.of(job));
+        assertThat(take(region, "--count", "1", "--reject")).containsExactly(job);
+        Awaitility.await("the dead letter")
+                .atMost(Region.LIMIT)
+                .until(() -> records(region, "dlq.workers").size() == letters);
+    }
+
+    @Test
     void switchRepeatsNoFinishedJobAndKeepsNoDeletedGroup(@TempDir Path first, @TempDir Path second) {
         try (var primary = withBucket("contents-primary", first);
                 var standby = withBucket("contents-standby", second);

@@ -4,27 +4,21 @@ import io.millrace.api.admin.DescribeRecordTimesCall;
 import io.millrace.api.admin.DescribeRecordTimesCall.Response;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
-import io.millrace.cli.command.CommandErrors;
 import io.millrace.migration.admin.AdminResponses;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.protocol.TimeRetention;
 import io.millrace.system.Amounts;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +28,8 @@ final class OldTimestamps {
     private static final long AGE_MS_MIN = 60_000;
 
     private static final long RETRY_MS = 100;
-    private static final TimeRetention KAFKA_DEFAULT = new TimeRetention(Duration.ofDays(7).toMillis());
+    private static final TimeRetention KAFKA_DEFAULT =
+            new TimeRetention(Duration.ofDays(7).toMillis());
 
     private final ClientOptions client;
     private final String topic;
@@ -103,8 +98,10 @@ final class OldTimestamps {
     private Response describeConfig(Admin admin) {
         var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         try {
-            Config config = AdminResponses.await(admin.describeConfigs(List.of(resource)).values().get(resource));
-            return Response.of(key -> Optional.ofNullable(config.get(key)).map(ConfigEntry::value).orElse(null));
+            Config config = AdminResponses.await(
+                    admin.describeConfigs(List.of(resource)).values().get(resource));
+            return Response.of(key ->
+                    Optional.ofNullable(config.get(key)).map(ConfigEntry::value).orElse(null));
         } catch (AuthorizationException e) {
             isRetentionAssumed = true;
             return new Response(KAFKA_DEFAULT, false);

@@ -90,8 +90,11 @@ public record ListDeadLettersOperation(ShareRequests requests) implements Operat
         long end = Math.min(request.endOffset(), log.committedEnd());
         long start = log.log().logStartOffset();
         ClusterImage image = requests.image().get();
-        var contents =
-                new PageContents(request.group(), image, request.copiedSinceMs().orElse(Long.MIN_VALUE), promotedAt(image, name, request.partition()));
+        var contents = new PageContents(
+                request.group(),
+                image,
+                request.copiedSinceMs().orElse(Long.MIN_VALUE),
+                promotedAt(image, name, request.partition()));
         Scan scan = scan(log, contents, Math.max(request.offset(), start), end);
         var positions = new RedrivePositions(
                 requests.partitions().environment(), request.group(), topic.id(), request.partition());

@@ -221,7 +221,8 @@ class StandbyContentsIT {
 
             assertThat(east.millrace("queue", "redrive", "workers").err()).contains("--copied-since TIME");
 
-            east.millrace("queue", "redrive", "workers", "--copied-since", "end").assertSucceeded();
+            east.millrace("queue", "redrive", "workers", "--copied-since", "end")
+                    .assertSucceeded();
             assertThat(take(east, "--count", "1")).containsExactly("late");
         }
     }

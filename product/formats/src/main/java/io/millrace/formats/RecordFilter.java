@@ -10,6 +10,7 @@ import dev.cel.common.CelAbstractSyntaxTree;
 import dev.cel.common.CelErrorCode;
 import dev.cel.common.CelOptions;
 import dev.cel.common.CelValidationException;
+import dev.cel.common.CelValidationResult;
 import dev.cel.common.ast.CelExpr;
 import dev.cel.common.navigation.CelNavigableAst;
 import dev.cel.common.types.MapType;
@@ -88,9 +89,7 @@ public final class RecordFilter {
     /** @throws IllegalArgumentException if the expression is invalid. The message is meant for the user */
     public static RecordFilter compile(String expression, RecordDecoding decoding) {
         try {
-            CelAbstractSyntaxTree tree = CEL.check(FilterLiterals.loosen(
-                            CEL.parse(expression, "filter").getAst()))
-                    .getAst();
+            CelAbstractSyntaxTree tree = check(CEL.parse(expression, "filter").getAst());
             CelNavigableAst.fromAst(tree)
                     .getRoot()
                     .allNodes()
@@ -108,6 +107,13 @@ public final class RecordFilter {
                             + "\nUse key, value, headers, time, partition and offset, for example: value.id == 17 && time > \"2026-01-31T12:00:00Z\"",
                     e);
         }
+    }
+
+    /** Reports the errors of the original, because a changed tree has no positions. */
+    private static CelAbstractSyntaxTree check(CelAbstractSyntaxTree parsed) throws CelValidationException {
+        CelValidationResult strict = CEL.check(parsed);
+        CelValidationResult result = strict.hasError() ? CEL.check(FilterLiterals.loosen(parsed)) : strict;
+        return (result.hasError() ? strict : result).getAst();
     }
 
     /** CEL reads the fractions of an expression as doubles. */

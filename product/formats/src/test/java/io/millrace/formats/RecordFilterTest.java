@@ -105,6 +105,12 @@ class RecordFilterTest {
     }
 
     @Test
+    void showsWhereTheTypesOfAFilterDoNotFit() {
+        assertThatThrownBy(() -> RecordFilter.compile("time > 'yesterday'"))
+                .hasMessageContainingAll("1:6", "time > 'yesterday'");
+    }
+
+    @Test
     void namesAFieldThatNoRecordHas() {
         RecordFilter misspelled = RecordFilter.compile("value.totl > 1 || value.id == 17");
         RecordFilter optional = RecordFilter.compile("has(value.totl) && value.totl > 1 || value.total > 1");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Upgrades a release with the chart and the program of 1.0.0, under load. */
+/** Upgrades a release with the chart 1.0.0 and the previous program, under load. */
 @Tag("slow")
 class KubernetesUpgradeTest {
     private static final String FIRST_CHART = "12f1fc2806177e9dd8070fe04db86077ba730708";
@@ -23,7 +23,7 @@ class KubernetesUpgradeTest {
             throws Exception {
         assumeTrue(
                 Files.exists(StandInKubelet.PREVIOUS_RELEASE),
-                "skipped: the old release is not built. Run tests/check/scripts/release-1-0-0");
+                "skipped: the old release is not built. Run tests/check/scripts/previous-release");
         try (var cluster = new KubernetesCluster(directory, "upgrade")) {
             // With two nodes, a rule of one broker for each would leave a pod without a node.
             cluster.run(

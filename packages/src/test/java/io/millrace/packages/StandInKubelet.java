@@ -30,10 +30,10 @@ final class StandInKubelet implements AutoCloseable {
     /** The first host of an {@link ImageRunner}. */
     static final String API_SERVER = "192.0.2.1";
 
-    /** An image with this tag has the jars of release 1.0.0. */
+    /** An image with this tag has the jars of the previous release. */
     static final String PREVIOUS_TAG = "previous";
 
-    static final Path PREVIOUS_RELEASE = Path.of("../target/release-1-0-0").toAbsolutePath();
+    static final Path PREVIOUS_RELEASE = Path.of("../target/previous-release").toAbsolutePath();
 
     /** A node's name ends with its zone. */
     static final List<String> NODES = Stream.of(1, 2, 3)

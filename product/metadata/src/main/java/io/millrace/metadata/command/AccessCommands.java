@@ -2,7 +2,6 @@ package io.millrace.metadata.command;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AlterClientQuotas;
 import io.millrace.metadata.MetadataCommand.ClientQuotaChange;
 import io.millrace.metadata.MetadataCommand.CreateAcls;
@@ -38,7 +37,6 @@ final class AccessCommands {
     private AccessCommands() {}
 
     static Applied createAcls(ClusterImage image, CreateAcls command) {
-        FeatureLevel.require(image, FeatureLevel.ACCESS);
         AccessImage access = image.access();
         PSet<AclBinding> acls = access.acls().plusAll(command.acls());
         if (acls.size() > MAX_ACLS) {
@@ -52,7 +50,6 @@ final class AccessCommands {
 
     /** The result has the deleted ACLs of each filter. An ACL that several filters match appears in the first one's. */
     static Applied deleteAcls(ClusterImage image, DeleteAcls command) {
-        FeatureLevel.require(image, FeatureLevel.ACCESS);
         PSet<AclBinding> acls = image.access().acls();
         List<List<AclBinding>> deleted = new ArrayList<>();
         for (AclBindingFilter filter : command.filters()) {
@@ -69,7 +66,6 @@ final class AccessCommands {
     }
 
     static Applied alterQuotas(ClusterImage image, AlterClientQuotas command) {
-        FeatureLevel.require(image, FeatureLevel.ACCESS);
         PMap<ClientQuotaEntity, PMap<String, Double>> quotas = image.access().quotas();
         for (ClientQuotaChange change : command.changes()) {
             PMap<String, Double> values = quotas.getOrDefault(change.entity(), HashTreePMap.empty())
@@ -90,7 +86,6 @@ final class AccessCommands {
     }
 
     static Applied setToken(ClusterImage image, SetDelegationToken command) {
-        FeatureLevel.require(image, FeatureLevel.ACCESS);
         AccessImage access = image.access();
         if (access.tokens().size() >= MAX_TOKENS
                 && !access.tokens().containsKey(command.token().id())) {
@@ -104,7 +99,6 @@ final class AccessCommands {
     }
 
     static Applied deleteTokens(ClusterImage image, DeleteDelegationTokens command) {
-        FeatureLevel.require(image, FeatureLevel.ACCESS);
         AccessImage access = image.access();
         return ImageBuilder.of(image)
                 .access(access.withTokens(access.tokens().minusAll(command.ids())))

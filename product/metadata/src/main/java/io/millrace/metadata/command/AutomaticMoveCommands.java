@@ -7,7 +7,6 @@ import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.CommandResult.PartitionResult;
 import io.millrace.metadata.CommandResult.PartitionResults;
 import io.millrace.metadata.ElectionSettings;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.MoveReplicas;
 import io.millrace.metadata.MetadataCommand.PartitionMove;
 import io.millrace.metadata.MetadataCommand.RecordOutages;
@@ -17,6 +16,7 @@ import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.PartitionImage.Reassignment;
 import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.legacy.LegacyRule;
 import io.millrace.metadata.move.MoveImage.AutomaticMove;
 import io.millrace.metadata.move.MoveImage.MoveBatch;
 import io.millrace.metadata.move.MoveKind;
@@ -39,7 +39,6 @@ final class AutomaticMoveCommands {
     private AutomaticMoveCommands() {}
 
     static Applied move(ClusterImage image, MoveReplicas command) {
-        FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
         return move(ImageBuilder.of(image), command);
     }
 
@@ -127,14 +126,13 @@ final class AutomaticMoveCommands {
                 .toList();
         List<Integer> merged = Stream.concat(target.stream(), removing.stream()).toList();
         List<Integer> adding =
-                without(image.featureLevel() >= FeatureLevel.REQUESTED_MOVES ? merged : target, original).stream()
+                without(LegacyRule.FORGETS_ORIGINAL_REPLICAS.appliesTo(image) ? target : merged, original).stream()
                         .sorted()
                         .toList();
         change.reassign(merged, new Reassignment(adding, removing));
     }
 
     static Applied recordOutages(ClusterImage image, RecordOutages command) {
-        FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
         return ImageBuilder.of(image)
                 .moves(all -> all.withOutages(command.outages()))
                 .doneIfChanged(new CommandResult.Done());

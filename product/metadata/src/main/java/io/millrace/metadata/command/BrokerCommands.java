@@ -5,7 +5,6 @@ import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.ElectionSettings;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
 import io.millrace.metadata.MetadataCommand.DataLoss;
 import io.millrace.metadata.MetadataCommand.MarkDirectoriesOffline;
@@ -16,6 +15,8 @@ import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.PartitionChangeBuilder;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RefusedCommandException;
+import io.millrace.metadata.legacy.LegacyRule;
+import io.millrace.metadata.legacy.SingleNodeRegistration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -32,8 +33,10 @@ final class BrokerCommands {
 
     static Applied register(ClusterImage image, RegisterBroker command) {
         requireValid(image, command.broker());
-        if (image.featureLevel() < FeatureLevel.CLUSTER) {
-            return SingleNodeRegistration.register(image, command.broker());
+        if (LegacyRule.SINGLE_NODE_ELECTIONS.appliesTo(image)) {
+            ImageBuilder single = ImageBuilder.of(image).broker(command.broker().withEpoch(image.version() + 1));
+            SingleNodeRegistration.changedTopics(image, command.broker()).forEach(single::topic);
+            return single.done();
         }
         BrokerRegistration broker = command.broker().withEpoch(image.version() + 1);
         ImageBuilder next = ImageBuilder.of(image).broker(broker).moves(all -> all.withDisk(broker.id(), false));
@@ -59,7 +62,7 @@ final class BrokerCommands {
     /** Whether the broker no longer has the log directory that its replica was in: it was replaced, or the replica was moved. */
     static boolean isDirectoryRemoved(ClusterImage image, BrokerRegistration broker, PartitionImage partition) {
         Uuid directory = partition.directory(broker.id());
-        return image.featureLevel() >= FeatureLevel.LOST_REPLICAS
+        return !LegacyRule.NO_LOST_REPLICAS.appliesTo(image)
                 && !directory.equals(PartitionImage.LOST)
                 && !broker.directories().contains(directory);
     }
@@ -92,7 +95,6 @@ final class BrokerCommands {
     }
 
     static Applied unregister(ClusterImage image, UnregisterBroker command) {
-        FeatureLevel.require(image, FeatureLevel.CLUSTER);
         int id = command.brokerId();
         BrokerRegistration broker = image.brokers().get(id);
         if (broker == null && image.members().containsKey(id)) {
@@ -113,7 +115,6 @@ final class BrokerCommands {
     }
 
     static Applied changeState(ClusterImage image, ChangeBrokerState command) {
-        FeatureLevel.require(image, FeatureLevel.CLUSTER);
         BrokerRegistration broker = requireCurrent(image, command.brokerId(), command.brokerEpoch());
         if (broker.state() == command.state()) {
             return new Applied(image, new CommandResult.Done());
@@ -143,7 +144,6 @@ final class BrokerCommands {
 
     /** At the end of its maintenance the broker leads the partitions again whose preferred leader it is, if it is in sync. */
     static Applied setMaintenance(ClusterImage image, SetMaintenance command) {
-        FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
         int id = command.brokerId();
         BrokerRegistration broker = image.brokers().get(id);
         if (broker == null) {
@@ -169,7 +169,6 @@ final class BrokerCommands {
     }
 
     static Applied markDirectoriesOffline(ClusterImage image, MarkDirectoriesOffline command) {
-        FeatureLevel.require(image, FeatureLevel.CLUSTER);
         BrokerRegistration broker = requireCurrent(image, command.brokerId(), command.brokerEpoch());
         Set<Uuid> offline = Set.copyOf(command.directories());
         BrokerRegistration changed = broker.withDirectories(broker.directories().stream()
@@ -184,7 +183,7 @@ final class BrokerCommands {
         }
         ImageBuilder next = ImageBuilder.of(image)
                 .broker(changed)
-                .moves(all -> all.withDisk(broker.id(), image.featureLevel() >= FeatureLevel.SELF_REPAIR));
+                .moves(all -> all.withDisk(broker.id(), !LegacyRule.NO_AUTOMATIC_MOVES.appliesTo(image)));
         forEachPartition(next, broker.id(), (topic, partition, change) -> {
             if (offline.contains(partition.directory(broker.id()))) {
                 change.removeFromInSync(broker.id());

@@ -5,6 +5,7 @@ import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.RefusedCommandException;
+import io.millrace.metadata.legacy.LegacyCommands;
 import java.util.List;
 
 /**
@@ -19,6 +20,7 @@ public final class CommandProcessor {
 
     public static Applied apply(ClusterImage image, MetadataCommand command) {
         try {
+            LegacyCommands.requireLevel(image, command);
             return switch (command) {
                 case MetadataCommand.CreateCluster create -> ClusterCommands.create(image, create);
                 case MetadataCommand.RegisterBroker register -> BrokerCommands.register(image, register);

@@ -5,7 +5,6 @@ import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.CommandResult.PartitionResult;
 import io.millrace.metadata.CommandResult.PartitionResults;
 import io.millrace.metadata.ElectionSettings;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.ElectLeaders;
 import io.millrace.metadata.MetadataCommand.ReportDamage;
 import io.millrace.metadata.MetadataCommand.TopicPartitions;
@@ -26,7 +25,6 @@ final class ElectionCommands {
     private ElectionCommands() {}
 
     static Applied elect(ClusterImage image, ElectLeaders command) {
-        FeatureLevel.require(image, FeatureLevel.CLUSTER);
         ImageBuilder next = ImageBuilder.of(image);
         List<PartitionResult> results = new ArrayList<>();
         @Nullable List<TopicPartitions> requested = command.topics();
@@ -44,7 +42,6 @@ final class ElectionCommands {
 
     /** Records the damage of a replica, which may change the leader. */
     static Applied reportDamage(ClusterImage image, ReportDamage report) {
-        FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
         BrokerCommands.requireCurrent(image, report.brokerId(), report.brokerEpoch());
         TopicImage topic = TopicCommands.requirePartition(image, report.topicId(), report.partition());
         PartitionImage after = new PartitionChangeBuilder(

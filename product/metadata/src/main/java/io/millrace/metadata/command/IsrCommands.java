@@ -5,7 +5,6 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult.PartitionResult;
 import io.millrace.metadata.CommandResult.PartitionResults;
 import io.millrace.metadata.ElectionSettings;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AlterPartitions;
 import io.millrace.metadata.MetadataCommand.InSyncChange;
 import io.millrace.metadata.MetadataCommand.InSyncReplica;
@@ -13,6 +12,7 @@ import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.PartitionChangeBuilder;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.legacy.LegacyRule;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -29,7 +29,6 @@ final class IsrCommands {
     private IsrCommands() {}
 
     static Applied alter(ClusterImage image, AlterPartitions command) {
-        FeatureLevel.require(image, FeatureLevel.CLUSTER);
         BrokerCommands.requireCurrent(image, command.brokerId(), command.brokerEpoch());
         ImageBuilder next = ImageBuilder.of(image);
         List<PartitionResult> results = new ArrayList<>();
@@ -92,7 +91,7 @@ final class IsrCommands {
         boolean hasNoDuplicates = new HashSet<>(inSync).size() == inSync.size();
         boolean canRecover = partition.recovery().recovering() && inSync.size() == 1;
         // A leader that lacks records hands over by naming only the replica that has them.
-        boolean isHandover = inSync.size() == 1 && image.featureLevel() >= FeatureLevel.DISK_FAULTS;
+        boolean isHandover = inSync.size() == 1 && !LegacyRule.NO_HANDOVER.appliesTo(image);
         return hasNoDuplicates
                 && partition.replicas().containsAll(inSync)
                 && (inSync.contains(partition.leader()) || isHandover)

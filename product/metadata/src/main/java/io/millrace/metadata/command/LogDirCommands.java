@@ -5,13 +5,13 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult.PartitionResult;
 import io.millrace.metadata.CommandResult.PartitionResults;
 import io.millrace.metadata.ElectionSettings;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AssignDirectories;
 import io.millrace.metadata.MetadataCommand.DirectoryAssignment;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.PartitionChangeBuilder;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.legacy.LegacyRule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +26,6 @@ final class LogDirCommands {
     private LogDirCommands() {}
 
     static Applied assign(ClusterImage image, AssignDirectories command) {
-        FeatureLevel.require(image, FeatureLevel.CLUSTER);
         BrokerRegistration broker = BrokerCommands.requireCurrent(image, command.brokerId(), command.brokerEpoch());
         ImageBuilder next = ImageBuilder.of(image);
         List<PartitionResult> results = new ArrayList<>();
@@ -60,7 +59,7 @@ final class LogDirCommands {
         PartitionChangeBuilder change =
                 new PartitionChangeBuilder(before, ElectionSettings.of(image, topic.name()), image.brokers());
         Uuid directory = assignment.directory();
-        if (directory.equals(PartitionImage.LOST) && image.featureLevel() >= FeatureLevel.LOST_REPLICAS) {
+        if (directory.equals(PartitionImage.LOST) && !LegacyRule.NO_LOST_REPLICAS.appliesTo(image)) {
             change.lostAllRecords(broker.id());
         } else {
             change.directory(broker.id(), directory);

@@ -3,7 +3,6 @@ package io.millrace.metadata.command;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ClusterMember;
 import io.millrace.metadata.CommandResult;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
 import io.millrace.metadata.MetadataCommand.ChangeVoterEligibility;
 import io.millrace.metadata.MetadataLog.Applied;
@@ -16,7 +15,6 @@ final class MembershipCommands {
     private MembershipCommands() {}
 
     static Applied admit(ClusterImage image, AdmitBroker command) {
-        FeatureLevel.require(image, FeatureLevel.CLUSTER);
         if (!command.featureLevels().contains(image.featureLevel())) {
             throw new RefusedCommandException(
                     Errors.UNSUPPORTED_VERSION,
@@ -37,7 +35,6 @@ final class MembershipCommands {
     }
 
     static Applied changeVoterEligibility(ClusterImage image, ChangeVoterEligibility command) {
-        FeatureLevel.require(image, FeatureLevel.CLUSTER);
         @Nullable ClusterMember current = image.members().get(command.brokerId());
         if (current == null || !current.directory().equals(command.directory())) {
             throw new RefusedCommandException(

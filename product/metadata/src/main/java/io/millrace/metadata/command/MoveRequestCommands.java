@@ -3,7 +3,6 @@ package io.millrace.metadata.command;
 import static io.millrace.metadata.PartitionChangeBuilder.without;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AdvanceMoves;
 import io.millrace.metadata.MetadataCommand.ElectLeaders;
 import io.millrace.metadata.MetadataCommand.EndMoves;
@@ -35,7 +34,6 @@ public final class MoveRequestCommands {
     private MoveRequestCommands() {}
 
     static Applied request(ClusterImage image, MovePlan plan, boolean appends) {
-        FeatureLevel.require(image, FeatureLevel.REQUESTED_MOVES);
         requireValid(image, plan);
         MoveRequest replaced = image.moves().requests().get(plan.broker());
         List<Step> kept = replaced == null ? List.of() : activeSteps(image, replaced);

@@ -4,7 +4,6 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.CommandResult.PartitionResult;
 import io.millrace.metadata.CommandResult.PartitionResults;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.CommitRemoteLogs;
 import io.millrace.metadata.MetadataCommand.ForgetRemoteFolder;
 import io.millrace.metadata.MetadataCommand.InheritRemoteLogs;
@@ -30,7 +29,6 @@ final class RemoteLogCommands {
     private RemoteLogCommands() {}
 
     static Applied commit(ClusterImage image, CommitRemoteLogs command) {
-        FeatureLevel.require(image, FeatureLevel.TIERED_STORAGE);
         ImageBuilder next = ImageBuilder.of(image);
         List<PartitionResult> results = new ArrayList<>();
         for (RemoteLogChange change : command.changes()) {
@@ -70,7 +68,6 @@ final class RemoteLogCommands {
     }
 
     static Applied inherit(ClusterImage image, InheritRemoteLogs command) {
-        FeatureLevel.require(image, FeatureLevel.TIERED_STORAGE);
         ImageBuilder next = ImageBuilder.of(image);
         command.logs().forEach(log -> inherit(next, log));
         return next.doneIfChanged(new CommandResult.Done());
@@ -111,7 +108,6 @@ final class RemoteLogCommands {
     }
 
     static Applied recordSweeps(ClusterImage image, RecordRemoteSweeps command) {
-        FeatureLevel.require(image, FeatureLevel.TIERED_STORAGE);
         ImageBuilder next = ImageBuilder.of(image);
         for (RemoteSweep sweep : command.sweeps()) {
             Uuid id = sweep.topicId();
@@ -128,7 +124,6 @@ final class RemoteLogCommands {
     }
 
     static Applied forgetFolder(ClusterImage image, ForgetRemoteFolder command) {
-        FeatureLevel.require(image, FeatureLevel.TIERED_STORAGE);
         return ImageBuilder.of(image)
                 .remote(remote -> remote.withoutFolder(command.folder()))
                 .doneIfChanged(new CommandResult.Done());

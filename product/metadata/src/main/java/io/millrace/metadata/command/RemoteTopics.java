@@ -1,9 +1,9 @@
 package io.millrace.metadata.command;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.TopicTiering;
+import io.millrace.metadata.legacy.LegacyRule;
 import io.millrace.metadata.remote.RemoteImage;
 import io.millrace.metadata.remote.RemoteTopic;
 import java.util.Map;
@@ -19,7 +19,7 @@ final class RemoteTopics {
     /** @param names the topics that were created, deleted or configured */
     static RemoteImage follow(ClusterImage before, ClusterImage after, Set<String> names) {
         RemoteImage remote = after.remote();
-        if (after.featureLevel() < FeatureLevel.TIERED_STORAGE) {
+        if (LegacyRule.NO_TIERED_STORAGE.appliesTo(after)) {
             return remote;
         }
         if (!remote.topics().isEmpty() && !before.deleted().equals(after.deleted())) {
@@ -27,7 +27,7 @@ final class RemoteTopics {
                 remote = followDeletion(remote, after, id);
             }
         }
-        boolean isUpgrade = before.featureLevel() < FeatureLevel.TIERED_STORAGE;
+        boolean isUpgrade = LegacyRule.NO_TIERED_STORAGE.appliesTo(before);
         for (String name : isUpgrade ? after.topics().keySet() : names) {
             TopicImage earlier = before.topics().get(name);
             if (earlier != null) {

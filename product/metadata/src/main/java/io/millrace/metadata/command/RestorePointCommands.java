@@ -1,7 +1,6 @@
 package io.millrace.metadata.command;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.RefusedCommandException;
@@ -65,7 +64,6 @@ final class RestorePointCommands {
     }
 
     private static RestorePoints points(ClusterImage image) {
-        FeatureLevel.require(image, FeatureLevel.TIERED_STORAGE);
         return image.remote().restorePoints();
     }
 

@@ -2,7 +2,6 @@ package io.millrace.metadata.command;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ElectionSettings;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.PartitionImage;
@@ -19,7 +18,6 @@ final class StandbyCommands {
     private StandbyCommands() {}
 
     static Applied change(ClusterImage image, MetadataCommand.ChangeStandby command) {
-        FeatureLevel.require(image, FeatureLevel.STANDBY);
         if (!StandbyMarks.link(image).equals(command.expected())) {
             throw new RefusedCommandException(
                     Errors.INVALID_UPDATE_VERSION, "The standby has changed meanwhile. See 'millrace standby status'");

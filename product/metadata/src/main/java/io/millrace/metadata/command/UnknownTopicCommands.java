@@ -3,7 +3,6 @@ package io.millrace.metadata.command;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.DeletedTopics;
 import io.millrace.metadata.Deletion;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AdoptTopic;
 import io.millrace.metadata.MetadataCommand.RecordUnknownTopics;
 import io.millrace.metadata.MetadataCommand.UnknownTopic;
@@ -21,7 +20,6 @@ final class UnknownTopicCommands {
     private UnknownTopicCommands() {}
 
     static Applied record(ClusterImage image, RecordUnknownTopics command) {
-        FeatureLevel.require(image, FeatureLevel.IDENTITIES);
         DeletedTopics deleted = image.deleted();
         for (UnknownTopic topic : command.topics()) {
             Uuid id = topic.id();

@@ -1,7 +1,6 @@
 package io.millrace.metadata.command;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.DeleteScramCredential;
 import io.millrace.metadata.MetadataCommand.SetScramCredential;
 import io.millrace.metadata.MetadataLog.Applied;
@@ -21,7 +20,6 @@ final class UserCommands {
     private UserCommands() {}
 
     static Applied setCredential(ClusterImage image, SetScramCredential command) {
-        FeatureLevel.require(image, FeatureLevel.USERS);
         if (command.user().isEmpty() || command.mechanism() == ScramMechanism.UNKNOWN) {
             throw new RefusedCommandException(
                     Errors.UNACCEPTABLE_CREDENTIAL,
@@ -36,7 +34,6 @@ final class UserCommands {
     }
 
     static Applied deleteCredential(ClusterImage image, DeleteScramCredential command) {
-        FeatureLevel.require(image, FeatureLevel.USERS);
         PMap<ScramMechanism, StoredScramCredential> credentials =
                 image.users().getOrDefault(command.user(), HashTreePMap.empty());
         if (!credentials.containsKey(command.mechanism())) {

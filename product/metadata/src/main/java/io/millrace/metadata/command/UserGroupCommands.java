@@ -1,12 +1,12 @@
 package io.millrace.metadata.command;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AlterUserGroups;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.access.UserGroups;
 import io.millrace.metadata.config.keys.BrokerAclKeys;
+import io.millrace.metadata.legacy.LegacyRule;
 import io.millrace.protocol.state.HeapSizes;
 import java.util.Collection;
 import java.util.HashSet;
@@ -30,9 +30,9 @@ public final class UserGroupCommands {
 
     /** The groups of a cluster. Below their feature level, all that it names are inactive. */
     public static UserGroups in(ClusterImage image) {
-        return image.featureLevel() >= FeatureLevel.USER_GROUPS
-                ? image.access().groups()
-                : UserGroups.of(Map.of(), named(image, image.access().acls()));
+        return LegacyRule.NO_USER_GROUPS.appliesTo(image)
+                ? UserGroups.of(Map.of(), named(image, image.access().acls()))
+                : image.access().groups();
     }
 
     /** The groups in ACLs and in {@code super.users}, as far as the cluster knows them. */
@@ -62,7 +62,6 @@ public final class UserGroupCommands {
     }
 
     static Applied alter(ClusterImage image, AlterUserGroups command) {
-        FeatureLevel.require(image, FeatureLevel.USER_GROUPS);
         UserGroups before = image.access().groups();
         PMap<String, PSet<String>> byUser = before.byUser();
         for (var change : command.remove().entrySet()) {

@@ -2,7 +2,6 @@ package io.millrace.metadata.controller;
 
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AlterReassignments;
 import io.millrace.metadata.MetadataCommand.MoveReplicas;
@@ -82,14 +81,9 @@ public final class MoveScheduler {
             Function<ClusterImage, AutomationSettings> dynamic) {
         public static final Settings DISABLED = new Settings(false, new Factors(1, 1), -1, _ -> AutomationSettings.OFF);
 
-        /** The settings in effect: everything is off below the feature level of automatic moves. */
         public AutomationSettings automation(ClusterImage image) {
-            return hasAutomaticMoves(image) ? dynamic.apply(image) : AutomationSettings.OFF;
+            return dynamic.apply(image);
         }
-    }
-
-    private static boolean hasAutomaticMoves(ClusterImage image) {
-        return image.featureLevel() >= FeatureLevel.SELF_REPAIR;
     }
 
     /** The number of copies to start beside those in progress. None until half have finished, so that batches are few. */
@@ -171,12 +165,9 @@ public final class MoveScheduler {
                 .orElse(List.of());
     }
 
-    /** Converts a plan to automatic moves, if the cluster has them. The reassignment of a user remains one, with a new target. */
+    /** Converts a plan to automatic moves. The reassignment of a user remains one, with a new target. */
     private static List<MetadataCommand> commands(
             ClusterImage image, AlterReassignments plan, MoveKind kind, String reason) {
-        if (!hasAutomaticMoves(image)) {
-            return List.of(plan);
-        }
         List<PartitionMove> moves = new ArrayList<>();
         List<ReplicaTarget> ofUsers = new ArrayList<>();
         for (ReplicaTarget target : plan.targets()) {

@@ -30,13 +30,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Upgrades three brokers of release 1.0.0 with TLS and logins, while a queue's worker and a continuous query read a topic. */
+/** Upgrades three brokers of the previous release with TLS and logins, while a queue's worker and a continuous query read a topic. */
 @ResourceLock(StartedCluster.UNDER_LOAD)
 final class QueueAndQueryUpgradeIT {
     private static final String QUEUE = "workers";
     private static final String COPIES = "copies";
 
-    private final Path old = UpgradedCluster.builtRelease("release-1-0-0");
+    private final Path old = UpgradedCluster.previousRelease();
     private final Set<String> jobs = ConcurrentHashMap.newKeySet();
     private final List<ForkedCommand.Running> queries = new ArrayList<>();
     private final FutureTask<Integer> worker = new FutureTask<>(this::work);

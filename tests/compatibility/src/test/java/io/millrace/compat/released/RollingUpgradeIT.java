@@ -28,18 +28,13 @@ import org.junit.jupiter.api.io.TempDir;
  * Upgrades three brokers of the previous release under load, and runs the commands of both versions. {@code tests/check/scripts/previous-release}
  * builds that release.
  */
-class RollingUpgradeIT {
+final class RollingUpgradeIT {
     private final Path directory;
-    private final Path old = UpgradedCluster.builtRelease(release());
+    private final Path old = UpgradedCluster.previousRelease();
     private final UpgradedCluster cluster = UpgradedCluster.withoutLogins(old, Map.of("auto.balance.enable", "false"));
 
     RollingUpgradeIT(@TempDir Path directory) {
         this.directory = directory;
-    }
-
-    /** Returns the name of the script that builds the old release, and of its folder. The constructor calls it. */
-    String release() {
-        return "previous-release";
     }
 
     @AfterEach

@@ -30,14 +30,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * Upgrades three brokers of release 1.1.0 with TLS, logins and single sign-on, then a worker, and then raises the feature level.
+ * Upgrades three brokers of the previous release with TLS, logins and single sign-on, then a worker, and then raises the feature level.
  * Meanwhile a sink copies the load to a file, and a source copies that file to a topic.
  */
 @ResourceLock(StartedCluster.UNDER_LOAD)
 final class SecureClusterUpgradeIT {
     private static final String SET_LIMIT = "quota set --prefix billing. partitions=2";
 
-    private final Path old = UpgradedCluster.builtRelease("release-1-1-0");
+    private final Path old = UpgradedCluster.previousRelease();
     /** Leaves the name and the groups out of a token if its renewal does not name the scopes of the login. */
     private final MockProvider provider = new Okta();
 
@@ -71,12 +71,11 @@ final class SecureClusterUpgradeIT {
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void recordsConnectorsLoginsAndAclsSurviveAndLimitsNeedTheNewLevel() throws Exception {
+    void recordsConnectorsLoginsAndAclsSurvive() throws Exception {
         createTopicsAndAcls();
         Person usedThroughout = logInWithOldProgram("used-throughout");
         Person usedAfterwards = logInWithOldProgram("used-afterwards");
         assertAclsOfGroupHold(usedThroughout);
-        assertLimitIsRefused();
 
         try (var load = new OrderedLoad(cluster.clients());
                 var oldWorker = startOldWorker(load)) {
@@ -86,7 +85,6 @@ final class SecureClusterUpgradeIT {
                 cluster.upgradeBroker(id, NEW, load);
                 awaitCopies(load);
                 assertAclsOfGroupHold(usedThroughout);
-                assertLimitIsRefused();
             }
 
             oldWorker.stop();
@@ -144,14 +142,6 @@ final class SecureClusterUpgradeIT {
     private static void assertAclsOfGroupHold(Person person) {
         run(person, "produce billing.orders").assertSucceeded();
         assertThat(run(person, "produce billing.audit").assertFailed().err()).containsIgnoringCase("authoriz");
-    }
-
-    private void assertLimitIsRefused() {
-        assertThat(cluster.command(NEW, SET_LIMIT.split(" ", -1))
-                        .run()
-                        .assertFailed()
-                        .err())
-                .contains("needs feature level 11");
     }
 
     /** The two topics from before the upgrade count. */

@@ -40,11 +40,13 @@ final class UpgradedCluster implements AutoCloseable {
         this.login = login;
     }
 
-    /** Returns the launcher that a script has built, or skips the test. */
-    static Path builtRelease(String script) {
-        Path launcher = Checkout.root().resolve("target/" + script + "/bin/millrace");
+    /** Returns the launcher of the previous release, or skips the test. */
+    static Path previousRelease() {
+        Path launcher = Checkout.root().resolve("target/previous-release/bin/millrace");
         // Not a Prerequisite: a strict run in a shallow clone has no way to get it.
-        assumeTrue(Files.exists(launcher), "skipped: the old release is not built. Run tests/check/scripts/" + script);
+        assumeTrue(
+                Files.exists(launcher),
+                "skipped: the old release is not built. Run tests/check/scripts/previous-release");
         return launcher;
     }
 

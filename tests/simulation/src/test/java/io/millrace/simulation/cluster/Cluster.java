@@ -1,5 +1,6 @@
 package io.millrace.simulation.cluster;
 
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.simulation.runtime.SimulatedNetwork;
 import io.millrace.simulation.runtime.Timeline;
@@ -65,7 +66,7 @@ public final class Cluster {
 
     /** Writes the first metadata command and starts all brokers. */
     public void start() {
-        quorum.append(new CreateCluster(new Uuid(1, 1), bug.featureLevel()));
+        quorum.append(new CreateCluster(new Uuid(1, 1), FeatureLevel.LATEST));
         hosts.forEach(SimulatedHost::start);
     }
 

@@ -2,7 +2,6 @@ package io.millrace.simulation.cluster;
 
 import io.millrace.coordinator.Timestamps;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.replication.Replicas;
@@ -51,11 +50,6 @@ public enum PlantedBug {
         return this == EXPIRES_LOCKS_EARLY ? new Timestamps(now.wallMs(), 4 * now.steadyMs()) : now;
     }
 
-    /** From level 9 on, a restarted follower compares its log before it leads, which hides that it has lost records. */
-    int featureLevel() {
-        return this == COUNTS_FETCHED_AS_DURABLE ? FeatureLevel.DISK_FAULTS - 1 : FeatureLevel.LATEST;
-    }
-
     /** Alters the fetch requests of followers. */
     void alter(FetchRequestData request) {
         request.topics().forEach(topic -> topic.partitions().forEach(this::alter));
@@ -64,6 +58,10 @@ public enum PlantedBug {
     private void alter(FetchPartition partition) {
         if (this == SKIPS_EPOCH_CHECK || this == TRUNCATES_TO_HIGH_WATERMARK) {
             partition.setLastFetchedEpoch(-1);
+        }
+        if (this == COUNTS_FETCHED_AS_DURABLE) {
+            // With the summaries of the followers' logs, a leader would notice that it has lost records, and hand over.
+            partition.unknownTaggedFields().clear();
         }
     }
 

@@ -1,28 +1,30 @@
-package io.millrace.metadata.command;
+package io.millrace.metadata.legacy;
 
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
 import org.pcollections.PVector;
 
 /**
  * Applies registrations at feature level 1, the level of a single broker. This behaviour must never change, so that existing metadata logs
  * give the same image.
  */
-final class SingleNodeRegistration {
+public final class SingleNodeRegistration {
     private SingleNodeRegistration() {}
 
-    static Applied register(ClusterImage image, BrokerRegistration broker) {
-        ImageBuilder next = ImageBuilder.of(image).broker(broker.withEpoch(image.version() + 1));
+    /** Returns the topics in which the registration changes a leader or its epoch. */
+    public static List<TopicImage> changedTopics(ClusterImage image, BrokerRegistration broker) {
+        List<TopicImage> changed = new ArrayList<>();
         for (TopicImage topic : image.topics().values()) {
             PVector<PartitionImage> partitions = afterRegistration(topic.partitions(), broker, image);
             if (!partitions.equals(topic.partitions())) {
-                next.topic(new TopicImage(topic.name(), topic.id(), partitions));
+                changed.add(new TopicImage(topic.name(), topic.id(), partitions));
             }
         }
-        return next.done();
+        return changed;
     }
 
     private static PVector<PartitionImage> afterRegistration(

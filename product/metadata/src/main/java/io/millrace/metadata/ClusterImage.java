@@ -230,11 +230,10 @@ public record ClusterImage(
                 .toList();
     }
 
-    /** Whether the image neither has a topic nor proves its deletion. Always false at feature levels that keep no such proof. */
+    /** Whether the image neither has a topic nor proves its deletion. */
     public boolean isUnknown(Uuid topicId) {
         Uuid currentId = deleted.currentId(topicId);
-        return featureLevel >= FeatureLevel.DISK_FAULTS
-                && !topicNames.containsKey(currentId)
+        return !topicNames.containsKey(currentId)
                 && !deleted.kept().containsKey(currentId)
                 && !deleted.discarded().contains(topicId);
     }

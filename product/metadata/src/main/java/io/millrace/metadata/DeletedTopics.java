@@ -27,7 +27,7 @@ import org.pcollections.TreePSet;
  * @param oldestFirst index: the values of {@code kept}
  * @param heapBytes estimate for all of {@code kept}
  * @param discarded ids of the last topics that were deleted for good, the oldest first. They prove the deletion to a broker that
- *     has missed it. Empty below {@link FeatureLevel#DISK_FAULTS}
+ *     has missed it. Deletions below feature level 9 are missing
  */
 public record DeletedTopics(
         PMap<Uuid, Kept> kept,

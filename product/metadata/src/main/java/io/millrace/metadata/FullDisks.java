@@ -4,7 +4,7 @@ import io.millrace.metadata.MetadataCommand.ChangeState;
 import java.util.Set;
 
 /**
- * Marks the brokers that have a full log directory, from {@link FeatureLevel#DISK_FAULTS} on. Such a broker leads a partition only if no other
+ * Marks the brokers that have a full log directory. Such a broker leads a partition only if no other
  * replica can. Each broker sets and removes its own mark.
  */
 public final class FullDisks {

@@ -78,7 +78,7 @@ public sealed interface MetadataCommand {
             implements MetadataCommand {}
 
     /**
-     * @param directory id of a log directory, or, from {@link FeatureLevel#LOST_REPLICAS} on, {@link PartitionImage#LOST} if the replicas
+     * @param directory id of a log directory, or {@link PartitionImage#LOST} if the replicas
      *     have lost their data
      */
     record DirectoryAssignment(Uuid directory, Uuid topicId, List<Integer> partitions) {}
@@ -116,8 +116,7 @@ public sealed interface MetadataCommand {
      * Starts, changes and cancels reassignments. The result is {@link CommandResult.PartitionResults}.
      *
      * @param allowReplicationFactorChange whether a partition can get more or fewer replicas than it has (KIP-860)
-     * @param pins whether a user has chosen the replicas, so that automatic balancing must not move them. Needs {@link
-     *     FeatureLevel#SELF_REPAIR}
+     * @param pins whether a user has chosen the replicas, so that automatic balancing must not move them
      */
     record AlterReassignments(List<ReplicaTarget> targets, boolean allowReplicationFactorChange, boolean pins)
             implements MetadataCommand {

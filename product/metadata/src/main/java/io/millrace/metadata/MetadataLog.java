@@ -43,7 +43,7 @@ public interface MetadataLog extends AutoCloseable {
 
     /**
      * Submits a command that the active controller has derived from its own state. If another controller has been elected in the meantime,
-     * the command is refused with NOT_CONTROLLER. Needs {@link FeatureLevel#CONTROLLER_TERMS}; below it, such commands are applied.
+     * the command is refused with NOT_CONTROLLER.
      *
      * @param term the Raft term of the controller
      */

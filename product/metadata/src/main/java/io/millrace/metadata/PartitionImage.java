@@ -7,7 +7,7 @@ import org.apache.kafka.common.Uuid;
  * A partition in the cluster image: its replicas, in-sync replicas and leader.
  *
  * @param replicas broker ids, preferred leader first; during a reassignment the target replicas, then the ones to remove
- * @param inSync broker ids of the in-sync replicas; can be empty from {@link FeatureLevel#CLUSTER} on
+ * @param inSync broker ids of the in-sync replicas; can be empty
  * @param leader broker id, or {@link #NO_LEADER}
  * @param leaderEpoch grows when the leader changes or restarts
  * @param partitionEpoch grows with every change of the partition

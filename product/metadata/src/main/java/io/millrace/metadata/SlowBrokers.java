@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Marks the brokers that the controller has demoted, from {@link FeatureLevel#SLOW_BROKERS} on. Such a broker leads a partition only if no other
+ * Marks the brokers that the controller has demoted. Such a broker leads a partition only if no other
  * replica can, and is in sync only where it is needed.
  */
 public final class SlowBrokers {

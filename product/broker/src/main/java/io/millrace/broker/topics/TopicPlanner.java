@@ -15,7 +15,6 @@ import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.command.CommandProcessor;
 import io.millrace.metadata.command.ExplicitReplicationFactor;
 import io.millrace.metadata.config.CordonedLogDirs;
-import io.millrace.metadata.config.PinnedReplicas;
 import io.millrace.metadata.controller.ReplicaPlacement;
 import io.millrace.metadata.state.ClusterState;
 import io.millrace.metadata.state.PinnedPartitions;
@@ -280,7 +279,7 @@ public final class TopicPlanner {
 
     /** An assignment to the only broker is no choice either. */
     private boolean canPin() {
-        return PinnedReplicas.areKept(image) && image.brokers().size() > 1;
+        return image.brokers().size() > 1;
     }
 
     private Optional<Refused> increaseError(CreatePartitionsTopic request, TopicImage topic) {

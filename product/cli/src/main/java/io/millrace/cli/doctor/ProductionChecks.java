@@ -116,21 +116,15 @@ record ProductionChecks(Diagnosis diagnosis, Admin admin, MetadataResponseData c
     }
 
     static String processes(Diagnosis diagnosis, List<BrokerRow> rows) {
-        diagnosis.addForBrokers(
-                Level.SKIPPED,
-                "Brokers whose version does not report listeners and limits",
-                rows.stream().filter(row -> row.heapBytes() == 0).map(BrokerRow::broker),
-                "");
-        List<BrokerRow> known = rows.stream().filter(row -> row.heapBytes() > 0).toList();
         diagnosis.addForAny(
                 Level.ERROR,
                 "Listeners that lack TLS or a login",
-                known.stream()
+                rows.stream()
                         .filter(row -> !row.insecureListeners().isEmpty())
                         .map(row -> row.insecureListeners() + " of broker " + row.broker()),
                 "Use SASL_SSL, or SSL with ssl.client.auth=required. See docs/security.md.");
         LongSummaryStatistics heaps =
-                known.stream().mapToLong(BrokerRow::heapBytes).summaryStatistics();
+                rows.stream().mapToLong(BrokerRow::heapBytes).summaryStatistics();
         if ((double) heaps.getMax() > HEAP_RATIO_MAX * (double) heaps.getMin()) {
             diagnosis.warning(
                     "The heaps of the brokers range from " + Amounts.bytes((double) heaps.getMin()) + " to "
@@ -140,9 +134,7 @@ record ProductionChecks(Diagnosis diagnosis, Admin admin, MetadataResponseData c
         diagnosis.addForBrokers(
                 Level.WARNING,
                 "Brokers that may open fewer than " + OPEN_FILES_MIN + " files",
-                known.stream()
-                        .filter(row -> row.openFilesMax() < OPEN_FILES_MIN)
-                        .map(BrokerRow::broker),
+                rows.stream().filter(row -> row.openFilesMax() < OPEN_FILES_MIN).map(BrokerRow::broker),
                 "Each connection needs one. Raise 'ulimit -n', or LimitNOFILE under systemd.");
         return "Every listener requires TLS and a login. The heaps are alike, and enough files can be opened.";
     }

@@ -47,11 +47,6 @@ class ProductionChecksTest {
     }
 
     @Test
-    void skipsBrokersOfOlderVersions() {
-        assertThat(processes(row(0, 0, 0, ""))).startsWith("SKIPPED").hasLineCount(1);
-    }
-
-    @Test
     void findsUnrestrictedAccess() {
         assertThat(findings(each -> ProductionChecks.access(each, Set.of(), List.of())))
                 .startsWith("ERROR");

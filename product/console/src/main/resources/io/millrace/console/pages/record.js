@@ -88,7 +88,7 @@ export const download = async (query, listed) => saveJson(query.topic, await com
 /** @param {Values} query @param {StoredRecord[]} listed @param {string[]} columns paths of fields */
 export const downloadCsv = async (query, listed, columns) => save(`${query.topic}.csv`, csv(await completeAll(query, listed), columns));
 
-/** The produce command of earlier versions does not recognise a download that has these fields. @param {string} name @param {unknown} value */
+/** Leaves out the fields that only the page needs. @param {string} name @param {unknown} value */
 const saved = (name, value) => ['schema', 'problem', 'decodedCut', 'cells'].includes(name) ? undefined : value;
 
 /** @param {string} topic @param {StoredRecord[]} records */

@@ -16,8 +16,7 @@ final class TlsChecks {
     private TlsChecks() {}
 
     static String run(Diagnosis diagnosis, List<BrokerRow> brokers) {
-        if (brokers.stream().anyMatch(row -> row.protocols().isEmpty())
-                || brokers.stream().noneMatch(TlsChecks::hasTls)) {
+        if (brokers.stream().noneMatch(TlsChecks::hasTls)) {
             return "";
         }
         if (!brokers.stream().allMatch(TlsChecks::hasTls)) {

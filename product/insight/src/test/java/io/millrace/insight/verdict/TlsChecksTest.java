@@ -32,9 +32,4 @@ class TlsChecksTest {
                 .endsWith("without TLS: broker 1.");
         assertThat(findings("SASL_SSL", "SSL")).isEqualTo("OK Every listener uses TLS.");
     }
-
-    @Test
-    void saysNothingWhileAnOlderBrokerDoesNotReportItsListeners() {
-        assertThat(findings("SASL_SSL", "")).isEmpty();
-    }
 }

@@ -15,6 +15,7 @@ import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.StateParts;
 import io.millrace.metadata.UnsupportedFeatureLevelException;
 import io.millrace.metadata.access.AccessImage;
+import io.millrace.metadata.legacy.LegacyRule;
 import io.millrace.metadata.move.MoveImage;
 import io.millrace.metadata.state.StateScope.Single;
 import io.millrace.protocol.RecordImport;
@@ -53,14 +54,16 @@ final class ClusterCommands {
                             + FeatureLevel.LATEST);
         }
         ImageBuilder next = ImageBuilder.of(image);
-        if (command.featureLevel() >= FeatureLevel.DISK_FAULTS) {
+        if (!LegacyRule.ONE_IN_SYNC_REPLICA_BY_DEFAULT.appliesAt(command.featureLevel())) {
             next.state(StateParts.MIN_IN_SYNC_BY_REPLICAS.set(Single.KEY, true));
         }
-        if (command.featureLevel() >= FeatureLevel.RACK_TRAFFIC) {
+        if (!LegacyRule.NO_READS_IN_RACK_BY_DEFAULT.appliesAt(command.featureLevel())) {
             next.state(StateParts.READS_IN_RACK.set(Single.KEY, true));
         }
         return next.cluster(command.clusterId(), command.featureLevel())
-                .moves(none -> command.featureLevel() >= FeatureLevel.SELF_REPAIR ? MoveImage.OF_NEW_CLUSTER : none)
+                .moves(none -> LegacyRule.NO_AUTOMATIC_MOVES.appliesAt(command.featureLevel())
+                        ? none
+                        : MoveImage.OF_NEW_CLUSTER)
                 .done();
     }
 
@@ -104,14 +107,13 @@ final class ClusterCommands {
 
     private static ImageBuilder atLevel(ClusterImage image, int level) {
         UnsupportedFeatureLevelException.check(level);
-        AccessImage access = level >= FeatureLevel.USER_GROUPS
+        AccessImage access = !LegacyRule.NO_USER_GROUPS.appliesAt(level)
                 ? image.access().withGroups(UserGroupCommands.in(image))
                 : image.access();
         return ImageBuilder.of(image).featureLevel(level).access(access);
     }
 
     static Applied setFeatures(ClusterImage image, SetFeatureVersions command) {
-        FeatureLevel.require(image, FeatureLevel.ACCESS);
         return ImageBuilder.of(image)
                 .features(image.features().plusAll(command.versions()))
                 .done();
@@ -139,7 +141,6 @@ final class ClusterCommands {
 
     /** The first skip sets this cluster apart from all others. Later ones set it apart from copies of its own directories. */
     static Applied skipProducerIds(ClusterImage image, SkipProducerIds command) {
-        FeatureLevel.require(image, FeatureLevel.IDENTITIES);
         long next = image.nextProducerId();
         long range = (RecordImport.FIRST_PRODUCER_ID - next) / FIRST_SKIP_DIVISOR;
         if (range < FIRST_SKIP_MIN) {

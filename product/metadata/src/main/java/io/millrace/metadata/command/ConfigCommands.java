@@ -2,7 +2,6 @@ package io.millrace.metadata.command;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ElectionSettings;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataLog.Applied;
@@ -11,6 +10,7 @@ import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.keys.BrokerAclKeys;
+import io.millrace.metadata.legacy.LegacyRule;
 import io.millrace.metadata.team.TeamRules;
 import java.util.Collection;
 import java.util.HashMap;
@@ -41,7 +41,7 @@ final class ConfigCommands {
                                 .map(ConfigResource::name),
                         command.state().stream().flatMap(change -> change.group().stream()))
                 .forEach(group -> TeamRules.requireGroupConfigs(image, next.image(), group));
-        if (image.featureLevel() >= FeatureLevel.CLUSTER) {
+        if (!LegacyRule.SINGLE_NODE_ELECTIONS.appliesTo(image)) {
             command.changes().stream()
                     .filter(ConfigCommands::affectsElections)
                     .forEach(change -> updatePartitions(next, change.resource()));
@@ -49,7 +49,7 @@ final class ConfigCommands {
                 updatePartitions(next, ElectionSettings.ALL_BROKERS);
             }
         }
-        if (image.featureLevel() >= FeatureLevel.ACCESS
+        if (!LegacyRule.NO_ENFORCEMENT.appliesTo(image)
                 && command.changes().stream().anyMatch(ConfigCommands::addsSuperUsers)) {
             next.access(image.access().enforce());
         }

@@ -9,7 +9,6 @@ import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.DeletedTopics;
 import io.millrace.metadata.DeletedTopics.Kept;
 import io.millrace.metadata.ElectionSettings;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.DataLoss;
 import io.millrace.metadata.MetadataCommand.FreeDeletedReplicas;
 import io.millrace.metadata.MetadataLog.Applied;
@@ -18,6 +17,7 @@ import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.PartitionImage.Recovery;
 import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.legacy.LegacyRule;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -56,7 +56,7 @@ final class DeletedReplicas {
         }
         List<Integer> replicas = without(partition.replicas(), adding);
         // Records may have been acknowledged with the copy of an added replica in the place of an original one.
-        boolean needsAddedCopy = featureLevel >= FeatureLevel.RESTORED_MOVES
+        boolean needsAddedCopy = !LegacyRule.DELETION_DROPS_MOVES.appliesAt(featureLevel)
                 && !partition.inSync().containsAll(replicas)
                 && !Collections.disjoint(adding, complete(partition));
         if (needsAddedCopy) {
@@ -94,7 +94,6 @@ final class DeletedReplicas {
     }
 
     static Applied free(ClusterImage image, FreeDeletedReplicas command) {
-        FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
         DeletedTopicCommands.require(image, command.topicId());
         ImageBuilder next = ImageBuilder.of(image);
         assign(next, command.brokerId(), command.topicId(), command.partitions(), PartitionImage.LOST);

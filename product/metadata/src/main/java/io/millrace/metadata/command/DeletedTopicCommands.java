@@ -17,6 +17,7 @@ import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.legacy.HiddenKeyConversion;
+import io.millrace.metadata.legacy.LegacyRule;
 import io.millrace.metadata.move.MoveImage;
 import io.millrace.metadata.move.MoveImage.AutomaticMove;
 import io.millrace.metadata.move.MoveKind;
@@ -49,7 +50,6 @@ final class DeletedTopicCommands {
     private DeletedTopicCommands() {}
 
     static Applied keep(ClusterImage image, KeepDeletedTopic command) {
-        FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
         TopicImage topic = TopicCommands.require(image, command.id());
         List<Kept> sameName = image.deleted().named(topic.name());
         // The clocks of brokers differ, but the order of the deletions of one name must be the real one.
@@ -122,7 +122,6 @@ final class DeletedTopicCommands {
     }
 
     static Applied restore(ClusterImage image, RestoreTopic command) {
-        FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
         Kept kept = require(image, command.id());
         String name = command.name();
         TopicCommands.requireFreeName(image, name);
@@ -143,7 +142,7 @@ final class DeletedTopicCommands {
                 .deleted(image.deleted().without(kept.id()).with(id, deletions));
         TopicImage topic = new TopicImage(name, id, DeletedReplicas.restored(next.image(), kept, name));
         next.topic(topic);
-        if (image.featureLevel() >= FeatureLevel.RESTORED_MOVES) {
+        if (!LegacyRule.DELETION_DROPS_MOVES.appliesTo(image)) {
             next.moves(all -> withRemainingMoves(all, topic));
         }
         return next.done();
@@ -175,7 +174,6 @@ final class DeletedTopicCommands {
     }
 
     static Applied expire(ClusterImage image, ExpireDeletedTopics command) {
-        FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
         DeletedTopics deleted = image.deleted();
         for (Kept kept : image.deleted().oldestFirst()) {
             if (kept.deletedMs() > command.deletedUntilMs()) {
@@ -188,7 +186,6 @@ final class DeletedTopicCommands {
 
     /** Only the first outcome of a producer counts: its later transactions have begun after the deletion. */
     static Applied recordOutcome(ClusterImage image, RecordTransactionOutcome command) {
-        FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
         Uuid id = image.deleted().currentId(command.topicId());
         List<Deletion> deletions = new ArrayList<>(image.deleted().deletionsOf(id));
         deletions.replaceAll(deletion -> deletion.topicId().equals(command.topicId())

@@ -5,7 +5,6 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ClusterMember;
 import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.DeletedTopics;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.PartitionImage;
@@ -13,6 +12,7 @@ import io.millrace.metadata.ReplicaIndex;
 import io.millrace.metadata.StoredScramCredential;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.access.AccessImage;
+import io.millrace.metadata.legacy.LegacyRule;
 import io.millrace.metadata.move.MoveImage;
 import io.millrace.metadata.remote.RemoteImage;
 import io.millrace.metadata.remote.RemoteTopic;
@@ -282,7 +282,7 @@ final class ImageBuilder {
     }
 
     private void recordDiscardedTopics() {
-        if (featureLevel < FeatureLevel.DISK_FAULTS) {
+        if (LegacyRule.NO_PROOF_OF_DELETION.appliesAt(featureLevel)) {
             return;
         }
         Stream<Uuid> changed = changedTopics.stream()

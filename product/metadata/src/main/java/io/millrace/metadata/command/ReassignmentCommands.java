@@ -6,7 +6,6 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult.PartitionResult;
 import io.millrace.metadata.CommandResult.PartitionResults;
 import io.millrace.metadata.ElectionSettings;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AlterReassignments;
 import io.millrace.metadata.MetadataCommand.ReplicaTarget;
 import io.millrace.metadata.MetadataLog.Applied;
@@ -17,6 +16,7 @@ import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.StateParts;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.PinnedReplicas;
+import io.millrace.metadata.legacy.LegacyRule;
 import io.millrace.metadata.state.PinnedPartitions;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -35,7 +35,6 @@ final class ReassignmentCommands {
     private ReassignmentCommands() {}
 
     static Applied alter(ClusterImage image, AlterReassignments command) {
-        FeatureLevel.require(image, FeatureLevel.CLUSTER);
         ImageBuilder next = ImageBuilder.of(image);
         List<PartitionResult> results = new ArrayList<>();
         Map<String, BitSet> assigned = new TreeMap<>();
@@ -52,7 +51,6 @@ final class ReassignmentCommands {
     /** Adds partitions to the pinned ones of a topic. */
     static void pin(ImageBuilder next, String topic, BitSet partitions) {
         ClusterImage image = next.image();
-        FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
         BitSet pinned = PinnedReplicas.of(image, topic);
         int before = pinned.cardinality();
         pinned.or(partitions);
@@ -114,9 +112,9 @@ final class ReassignmentCommands {
                 without(before.replicas(), target).stream().sorted().toList();
         List<Integer> merged = Stream.concat(target.stream(), removing.stream()).toList();
         // The copies of a replaced reassignment remain copies. As ordinary replicas they would survive a cancellation.
-        List<Integer> original = image.featureLevel() >= FeatureLevel.REQUESTED_MOVES
-                ? without(before.replicas(), before.reassignment().adding())
-                : before.replicas();
+        List<Integer> original = LegacyRule.FORGETS_ORIGINAL_REPLICAS.appliesTo(image)
+                ? before.replicas()
+                : without(before.replicas(), before.reassignment().adding());
         List<Integer> adding = without(merged, original).stream().sorted().toList();
         change.reassign(merged, new Reassignment(adding, removing));
     }

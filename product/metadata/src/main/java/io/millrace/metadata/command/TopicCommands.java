@@ -1,7 +1,6 @@
 package io.millrace.metadata.command;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AdoptTopic;
 import io.millrace.metadata.MetadataCommand.CreatePartitions;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
@@ -54,7 +53,6 @@ final class TopicCommands {
     }
 
     static Applied adopt(ClusterImage image, AdoptTopic command) {
-        FeatureLevel.require(image, FeatureLevel.DISK_FAULTS);
         CreateTopic adopted = command.topic();
         ImageBuilder next = ImageBuilder.of(image);
         TopicImage topic = image.topic(adopted.id())

@@ -2,7 +2,6 @@ package io.millrace.metadata.config;
 
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.ChangeState;
 import io.millrace.metadata.StateParts;
 import io.millrace.metadata.config.keys.BrokerRemoteKeys;
@@ -31,10 +30,9 @@ public final class AgreedStore {
         return image.state().get(StateParts.STORE_MARKER);
     }
 
-    /** Returns the command that announces the URL of a broker, unless the cluster knows it or is below the feature level. */
+    /** Returns the command that announces the URL of a broker, unless the cluster knows it. */
     public static Optional<ChangeState> announcement(ClusterImage image, int brokerId, Optional<String> url) {
-        if (image.featureLevel() < FeatureLevel.TIERED_STORAGE
-                || announced(image, brokerId).equals(url)) {
+        if (announced(image, brokerId).equals(url)) {
             return Optional.empty();
         }
         List<StateChange<?, ?>> changes = new ArrayList<>();
@@ -70,9 +68,6 @@ public final class AgreedStore {
 
     /** Returns why the cluster cannot start to use the URL of a broker yet. Fenced brokers meet {@link #conflict} when they return. */
     public static Optional<String> obstacle(ClusterImage image, int brokerId, String url) {
-        if (image.featureLevel() < FeatureLevel.TIERED_STORAGE) {
-            return Optional.of(FeatureLevel.tooLowMessage("Tiered storage", FeatureLevel.TIERED_STORAGE, image));
-        }
         Stream<Integer> others = image.brokers().values().stream()
                 .filter(broker -> !broker.fenced() && broker.id() != brokerId)
                 .map(BrokerRegistration::id);

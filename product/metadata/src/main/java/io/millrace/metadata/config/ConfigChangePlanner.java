@@ -1,16 +1,13 @@
 package io.millrace.metadata.config;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.RackSettings;
-import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerRemoteKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.config.keys.GroupConfigs;
-import io.millrace.metadata.config.keys.GroupConfigs.Queues;
 import io.millrace.metadata.config.keys.MetricsSubscriptionConfigs;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.metadata.team.TeamLimits;
@@ -170,12 +167,6 @@ public record ConfigChangePlanner(EffectiveConfig effective) {
                         .forEach(team -> team.settingsRefusal(TeamLimits.GROUPS, after, 0)
                                 .ifPresent(ConfigChangePlanner::refuse));
             }
-            for (String key : set.keySet()) {
-                if (image.featureLevel() < FeatureLevel.QUEUES && Queues.isKey(key)) {
-                    throw new InvalidConfigurationException(
-                            FeatureLevel.tooLowMessage(key, FeatureLevel.QUEUES, image));
-                }
-            }
         });
     }
 
@@ -202,13 +193,6 @@ public record ConfigChangePlanner(EffectiveConfig effective) {
             DynamicBrokerConfigRules.check(broker, values, set, remove);
             DynamicBrokerConfigRules.checkConflicts(effective.brokerValues(image, set));
             new TeamRanges(effective).refusalOfDefaults(image, broker, after).ifPresent(ConfigChangePlanner::refuse);
-            if (set.containsKey(BrokerConfigs.AUTO_CREATE_TOPICS_ENABLE)
-                    && image.featureLevel() < FeatureLevel.DISK_FAULTS) {
-                // Older brokers would show the new value, and go on with that of their start.
-                throw new InvalidRequestException("Cannot update " + BrokerConfigs.AUTO_CREATE_TOPICS_ENABLE
-                        + " dynamically below feature level " + FeatureLevel.DISK_FAULTS
-                        + ". Run 'millrace cluster upgrade', or restart each broker with the new value");
-            }
         });
     }
 
@@ -238,27 +222,10 @@ public record ConfigChangePlanner(EffectiveConfig effective) {
         }
         checkRacks(image, topic, before, topicValues);
         TieredTopicRules.check(before, values);
-        if (topicValues.containsKey(TopicConfigs.COPIED_FROM) && image.featureLevel() < FeatureLevel.TOPIC_ORIGINS) {
-            throw new InvalidConfigurationException(
-                    FeatureLevel.tooLowMessage(TopicConfigs.COPIED_FROM, FeatureLevel.TOPIC_ORIGINS, image));
-        }
-        topicValues.keySet().stream()
-                .filter(key -> image.featureLevel() < FeatureLevel.SCHEMAS && TopicConfigs.Validation.isKey(key))
-                .findFirst()
-                .ifPresent(key -> {
-                    throw new InvalidConfigurationException(
-                            FeatureLevel.tooLowMessage(key, FeatureLevel.SCHEMAS, image));
-                });
     }
 
     /** A rack that has lost its brokers does not keep other keys from being changed. */
     private void checkRacks(ClusterImage image, String topic, Map<String, String> before, Map<String, String> after) {
-        for (String key : List.of(TopicConfigs.REPLICATION_TRANSPORT, TopicConfigs.PREFERRED_LEADER_RACK)) {
-            if (after.containsKey(key) && image.featureLevel() < FeatureLevel.RACK_TRAFFIC) {
-                throw new InvalidConfigurationException(
-                        FeatureLevel.tooLowMessage(key, FeatureLevel.RACK_TRAFFIC, image));
-            }
-        }
         if (RackSettings.usesBucket(after) && !RackSettings.usesBucket(before)) {
             requireStore(image, topic, TopicConfigs.REPLICATION_TRANSPORT + '=' + TopicConfigs.BUCKET);
         }

@@ -1,7 +1,6 @@
 package io.millrace.metadata.config;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.ChangeState;
 import io.millrace.metadata.StateParts;
 import io.millrace.metadata.TopicImage;
@@ -14,11 +13,6 @@ import java.util.BitSet;
 public final class PinnedReplicas {
 
     private PinnedReplicas() {}
-
-    /** Whether the cluster can keep marks. */
-    public static boolean areKept(ClusterImage image) {
-        return image.featureLevel() >= FeatureLevel.SELF_REPAIR;
-    }
 
     /** The pinned partitions of a topic, such as {@code 0-3,7}; empty if there are none. */
     public static String text(ClusterImage image, String topic) {

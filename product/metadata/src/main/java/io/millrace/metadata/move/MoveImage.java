@@ -10,7 +10,7 @@ import org.pcollections.PMap;
 import org.pcollections.PSet;
 
 /**
- * Automatic moves, outages and maintenance in the cluster image. Empty below feature level 7. Immutable.
+ * Automatic moves, outages and maintenance in the cluster image. Immutable.
  *
  * @param onByDefault whether the cluster was created at level 7 or later, which makes automatic repair and balancing the default
  * @param inProgress the automatic moves in progress, by topic id and partition

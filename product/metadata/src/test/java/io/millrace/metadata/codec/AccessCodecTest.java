@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AlterClientQuotas;
 import io.millrace.metadata.MetadataCommand.ClientQuotaChange;
@@ -18,6 +17,7 @@ import io.millrace.metadata.access.DelegationTokenImage;
 import io.millrace.metadata.command.CommandProcessor;
 import io.millrace.metadata.legacy.ImageFormatV2;
 import io.millrace.metadata.legacy.ImageFormatV4;
+import io.millrace.metadata.legacy.LegacyLevel;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -101,7 +101,7 @@ class AccessCodecTest {
 
     @Test
     void encodesAndDecodesAnImageWithAclsQuotasTokensAndFeatures() {
-        ClusterImage image = apply(ClusterImage.EMPTY, new CreateCluster(new Uuid(1, 1), FeatureLevel.ACCESS));
+        ClusterImage image = apply(ClusterImage.EMPTY, new CreateCluster(new Uuid(1, 1), LegacyLevel.ACCESS));
         assertThat(ImageCodec.encode(image)[0]).isEqualTo((byte) ImageFormatV2.VERSION);
         image = apply(image, new CreateAcls(List.of(ACL)));
         image = apply(
@@ -116,7 +116,7 @@ class AccessCodecTest {
 
     @Test
     void aclsStayEnforcedAfterTheLastOneWasDeleted() {
-        ClusterImage image = apply(ClusterImage.EMPTY, new CreateCluster(new Uuid(1, 1), FeatureLevel.ACCESS));
+        ClusterImage image = apply(ClusterImage.EMPTY, new CreateCluster(new Uuid(1, 1), LegacyLevel.ACCESS));
         image = apply(image, new CreateAcls(List.of(ACL)));
         image = apply(image, new DeleteAcls(List.of(ACL.toFilter())));
         assertThat(image.access().acls()).isEmpty();

@@ -21,6 +21,7 @@ import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RandomCommands;
 import io.millrace.metadata.SinglePartitionCluster;
+import io.millrace.metadata.legacy.LegacyLevel;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
@@ -283,15 +284,15 @@ class BrokerCommandsTest {
     @Test
     void raisesTheFeatureLevelOnlyIfAllBrokersSupportIt() {
         SinglePartitionCluster cluster = new SinglePartitionCluster();
-        cluster.apply(new CreateCluster(new Uuid(1, 1), FeatureLevel.SINGLE_NODE));
+        cluster.apply(new CreateCluster(new Uuid(1, 1), LegacyLevel.SINGLE_NODE));
         cluster.apply(new RegisterBroker(withLatestLevel(1)));
-        cluster.assertRefused(new RaiseFeatureLevel(FeatureLevel.CLUSTER), Errors.INVALID_UPDATE_VERSION);
+        cluster.assertRefused(new RaiseFeatureLevel(LegacyLevel.CLUSTER), Errors.INVALID_UPDATE_VERSION);
         cluster.assertRefused(
                 new ChangeBrokerState(0, cluster.brokerEpoch(0), BrokerState.FENCED), Errors.UNSUPPORTED_VERSION);
         cluster.apply(new RegisterBroker(withLatestLevel(2)));
-        cluster.apply(new RaiseFeatureLevel(FeatureLevel.CLUSTER));
-        assertThat(cluster.image().featureLevel()).isEqualTo(FeatureLevel.CLUSTER);
-        cluster.assertRefused(new RaiseFeatureLevel(FeatureLevel.SINGLE_NODE), Errors.INVALID_UPDATE_VERSION);
+        cluster.apply(new RaiseFeatureLevel(LegacyLevel.CLUSTER));
+        assertThat(cluster.image().featureLevel()).isEqualTo(LegacyLevel.CLUSTER);
+        cluster.assertRefused(new RaiseFeatureLevel(LegacyLevel.SINGLE_NODE), Errors.INVALID_UPDATE_VERSION);
         cluster.assertRefused(new RaiseFeatureLevel(FeatureLevel.LATEST + 1), Errors.INVALID_UPDATE_VERSION);
         cluster.assertRefused(new RegisterBroker(withLatestLevel(1)), Errors.UNSUPPORTED_VERSION);
     }

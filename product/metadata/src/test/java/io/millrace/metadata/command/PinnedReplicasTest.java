@@ -59,7 +59,7 @@ class PinnedReplicasTest {
 
     @Test
     void pinsOnlyWhatAUserHasAssignedSuccessfully() {
-        create(FeatureLevel.SELF_REPAIR);
+        create(FeatureLevel.LATEST);
 
         assertThat(apply(new AlterReassignments(List.of(target(0, 1)), false))).isEmpty();
         List<ReplicaTarget> targets =
@@ -73,7 +73,7 @@ class PinnedReplicasTest {
 
     @Test
     void replacingTheConfigurationKeepsPins() {
-        create(FeatureLevel.SELF_REPAIR);
+        create(FeatureLevel.LATEST);
 
         assertThat(pin(true)).isEqualTo("0-5");
         assertThat(apply(new ChangeConfigs(List.of(planner.replaceAll(image, RESOURCE, Map.of())))))
@@ -83,18 +83,8 @@ class PinnedReplicasTest {
     }
 
     @Test
-    void pinsNothingBelowItsFeatureLevel() {
-        create(FeatureLevel.ACCESS);
-        assertThat(PinnedReplicas.areKept(image)).isFalse();
-
-        image = ClusterImage.EMPTY;
-        create(FeatureLevel.SELF_REPAIR);
-        assertThat(PinnedReplicas.areKept(image)).isTrue();
-    }
-
-    @Test
     void addedReplicasDoNotReplaceAPinnedPreferredLeader() {
-        create(FeatureLevel.SELF_REPAIR);
+        create(FeatureLevel.LATEST);
         pin(true);
 
         assertThat(MissingReplicaPlacement.plan(image, new Factors(2, 2), 10)

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
@@ -28,6 +27,7 @@ import io.millrace.metadata.RandomCommands;
 import io.millrace.metadata.SinglePartitionCluster;
 import io.millrace.metadata.codec.CommandCodec;
 import io.millrace.metadata.codec.ImageCodec;
+import io.millrace.metadata.legacy.LegacyLevel;
 import io.millrace.metadata.remote.RemoteImage;
 import io.millrace.metadata.remote.RemoteLog;
 import java.nio.ByteBuffer;
@@ -144,13 +144,13 @@ class RemoteLogCommandsTest {
     @Test
     void writesNothingNewBelowItsFeatureLevel() {
         SinglePartitionCluster older = new SinglePartitionCluster();
-        older.apply(new CreateCluster(new Uuid(1, 1), FeatureLevel.SELF_REPAIR));
+        older.apply(new CreateCluster(new Uuid(1, 1), LegacyLevel.SELF_REPAIR));
         older.apply(new RegisterBroker(RandomCommands.broker(0, null, false)));
         older.topic(List.of(0), TIERED);
         older.assertRefused(commit(log(0, 10)), Errors.UNSUPPORTED_VERSION);
         assertThat(ImageCodec.encode(older.image())[0]).isLessThan((byte) 6);
 
-        older.apply(new RaiseFeatureLevel(FeatureLevel.TIERED_STORAGE));
+        older.apply(new RaiseFeatureLevel(LegacyLevel.TIERED_STORAGE));
         assertThat(older.image().remote().topic(TOPIC)).isPresent();
     }
 

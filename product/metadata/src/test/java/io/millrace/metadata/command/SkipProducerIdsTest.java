@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.RecordOrigin;
 import io.millrace.metadata.MetadataCommand.SkipProducerIds;
 import io.millrace.metadata.codec.CommandCodec;
+import io.millrace.metadata.legacy.LegacyLevel;
 import io.millrace.metadata.remote.RestoreOrigin;
 import io.millrace.protocol.RecordImport;
 import java.nio.ByteBuffer;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class SkipProducerIdsTest {
     private static final long COUNTED_IDS = 1L << 32;
     private static final ClusterImage NEW =
-            apply(ClusterImage.EMPTY, new CreateCluster(Uuid.ONE_UUID, FeatureLevel.IDENTITIES));
+            apply(ClusterImage.EMPTY, new CreateCluster(Uuid.ONE_UUID, LegacyLevel.IDENTITIES));
 
     private static ClusterImage apply(ClusterImage image, MetadataCommand command) {
         var applied = CommandProcessor.apply(image, command);
@@ -56,7 +56,7 @@ class SkipProducerIdsTest {
 
     @Test
     void needsItsFeatureLevel() {
-        ClusterImage older = apply(ClusterImage.EMPTY, new CreateCluster(Uuid.ONE_UUID, FeatureLevel.DISK_FAULTS));
+        ClusterImage older = apply(ClusterImage.EMPTY, new CreateCluster(Uuid.ONE_UUID, LegacyLevel.DISK_FAULTS));
 
         assertThat(CommandProcessor.apply(older, new SkipProducerIds(1)).result())
                 .isInstanceOf(CommandResult.Refused.class);

@@ -31,7 +31,7 @@ class UserCommandsTest {
 
     @Test
     void deletedUserLosesDelegationTokens() {
-        apply(new CreateCluster(Uuid.randomUuid(), FeatureLevel.ACCESS));
+        apply(new CreateCluster(Uuid.randomUuid(), FeatureLevel.LATEST));
         StoredScramCredential password = new StoredScramCredential(4096, new byte[1], new byte[1], new byte[1]);
         apply(new SetScramCredential("ann", ScramMechanism.SCRAM_SHA_256, password));
         apply(new SetScramCredential("ann", ScramMechanism.SCRAM_SHA_512, password));

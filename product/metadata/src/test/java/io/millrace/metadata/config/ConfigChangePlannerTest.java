@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
@@ -73,43 +72,8 @@ class ConfigChangePlannerTest {
     }
 
     @Test
-    void schemaValidationNeedsAKnownStrategyAndBrokersThatKnowItsKeys() {
-        ClusterImage older = CommandProcessor.apply(
-                        ClusterImage.EMPTY, new MetadataCommand.CreateCluster(new Uuid(1, 1), FeatureLevel.SELF_REPAIR))
-                .image();
-
-        assertThatThrownBy(() -> planner.newTopic(older, "t", Map.of("confluent.value.schema.validation", "false")))
-                .hasMessageContaining("confluent.value.schema.validation needs feature level 8");
+    void schemaValidationNeedsAKnownStrategy() {
         refused(TOPIC, Errors.INVALID_CONFIG, op("confluent.key.subject.name.strategy", OpType.SET, "org.example.Own"));
-    }
-
-    @Test
-    void refusesKeysOfQueuesBelowTheirFeatureLevel() {
-        ClusterImage older = CommandProcessor.apply(
-                        ClusterImage.EMPTY, new MetadataCommand.CreateCluster(new Uuid(1, 1), FeatureLevel.QUEUES - 1))
-                .image();
-        var group = new ConfigResource(ConfigResource.Type.GROUP, "g");
-
-        Map.of(
-                        "share.retry.backoff.ms",
-                        "1",
-                        "share.retry.backoff.max.ms",
-                        "1",
-                        "share.delivery.delay.ms",
-                        "1",
-                        "share.delivery.order",
-                        "key",
-                        "share.partition.max.waiting.records",
-                        "1")
-                .forEach((key, value) -> {
-                    List<Op> set = List.of(op(key, OpType.SET, value));
-                    assertThatThrownBy(() -> planner.incremental(older, group, set))
-                            .hasMessageContaining(key + " needs feature level 9");
-                    assertThat(planner.incremental(image(Map.of()), group, set).set())
-                            .containsEntry(key, value);
-                });
-        Op ofKafka = op("share.delivery.count.limit", OpType.SET, "3");
-        assertThat(planner.incremental(older, group, List.of(ofKafka)).set()).containsKey(ofKafka.name());
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.millrace.metadata.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
@@ -220,7 +219,7 @@ class EffectiveConfigTest {
     @ParameterizedTest
     @CsvSource({"1,1", "2,2", "3,3", "4,3"})
     void describesADefaultReplicationFactorThatTheBrokersCanHold(int brokers, int factor) {
-        ClusterImage image = clusterAt(FeatureLevel.SINGLE_NODE);
+        ClusterImage image = newCluster();
         for (int id = 0; id < brokers; id++) {
             var broker = new BrokerRegistration(id, new Uuid(7, id), 0, List.of(), null, false);
             image = CommandProcessor.apply(image, new MetadataCommand.RegisterBroker(broker))
@@ -234,20 +233,17 @@ class EffectiveConfigTest {
     }
 
     @Test
-    void changesAutoCreationOnlyIfAllBrokersFollowTheChange() {
+    void changesAutoCreationWithoutARestart() {
         var planner = new ConfigChangePlanner(effective);
         var disable = List.of(new ConfigChangePlanner.Op("auto.create.topics.enable", OpType.SET, "false"));
 
-        assertThatThrownBy(() -> planner.incremental(clusterAt(FeatureLevel.SCHEMAS), ALL_BROKERS, disable))
-                .hasMessageContaining("feature level 9");
-        assertThat(effective.autoCreatesTopics(
-                        image(planner.incremental(clusterAt(FeatureLevel.DISK_FAULTS), ALL_BROKERS, disable))))
+        assertThat(effective.autoCreatesTopics(image(planner.incremental(newCluster(), ALL_BROKERS, disable))))
                 .isFalse();
     }
 
-    private static ClusterImage clusterAt(int featureLevel) {
+    private static ClusterImage newCluster() {
         return CommandProcessor.apply(
-                        ClusterImage.EMPTY, new MetadataCommand.CreateCluster(new Uuid(5, 6), featureLevel))
+                        ClusterImage.EMPTY, new MetadataCommand.CreateCluster(new Uuid(5, 6), FeatureLevel.LATEST))
                 .image();
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ElectionSettings;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AlterReassignments;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
@@ -14,6 +13,7 @@ import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataCommand.ReplicaTarget;
 import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.SinglePartitionCluster;
+import io.millrace.metadata.legacy.LegacyLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -104,9 +104,9 @@ class MinInSyncDefaultTest {
     @Test
     void staysOneInAnUpgradedCluster() {
         SinglePartitionCluster older = new SinglePartitionCluster();
-        older.apply(new CreateCluster(new Uuid(1, 1), FeatureLevel.TIERED_STORAGE));
+        older.apply(new CreateCluster(new Uuid(1, 1), LegacyLevel.TIERED_STORAGE));
         cluster.image().brokers().values().forEach(broker -> older.apply(new RegisterBroker(broker)));
-        older.apply(new RaiseFeatureLevel(FeatureLevel.DISK_FAULTS));
+        older.apply(new RaiseFeatureLevel(LegacyLevel.DISK_FAULTS));
 
         assertMinimum(older.topic(0, 1, 2), plain, 1);
         assertThat(broker(Map.of(KEY, "1")).announceMinInSync(older.image())).isEmpty();

@@ -59,11 +59,14 @@ class TieredTopicRulesTest {
         return new EffectiveConfig(0, StaticConfig.parse(file));
     }
 
-    private static ClusterImage image(int level, Map<String, String> topic) {
+    private static ClusterImage image(Map<String, String> topic) {
         ClusterImage image = ClusterImage.EMPTY;
         for (MetadataCommand command : RandomCommands.newCluster()) {
             image = CommandProcessor.apply(
-                            image, command instanceof CreateCluster ? new CreateCluster(Uuid.ONE_UUID, level) : command)
+                            image,
+                            command instanceof CreateCluster
+                                    ? new CreateCluster(Uuid.ONE_UUID, FeatureLevel.LATEST)
+                                    : command)
                     .image();
         }
         return CommandProcessor.apply(image, new CreateTopic("t", new Uuid(1, 2), List.of(List.of(0)), topic))
@@ -87,8 +90,8 @@ class TieredTopicRulesTest {
     @Test
     void acceptsAndRejectsTheSameConfigurationsAsKafka() {
         Random random = new Random(Long.getLong("seed", 1));
-        ClusterImage plain = image(FeatureLevel.TIERED_STORAGE, Map.of());
-        ClusterImage tiered = image(FeatureLevel.TIERED_STORAGE, Map.of(ENABLE, "true"));
+        ClusterImage plain = image(Map.of());
+        ClusterImage tiered = image(Map.of(ENABLE, "true"));
         ConfigChangePlanner with = new ConfigChangePlanner(broker(WITH_STORE));
         ConfigChangePlanner without = new ConfigChangePlanner(broker(Map.of()));
         Set<String> outcomes = new HashSet<>();
@@ -122,7 +125,7 @@ class TieredTopicRulesTest {
     @Test
     void disablesOnlyTogetherWithDeletion() {
         ConfigChangePlanner planner = new ConfigChangePlanner(broker(WITH_STORE));
-        ClusterImage image = image(FeatureLevel.TIERED_STORAGE, Map.of(ENABLE, "true"));
+        ClusterImage image = image(Map.of(ENABLE, "true"));
         Op reset = new Op(ENABLE, OpType.DELETE, null);
 
         assertThat(refusal(() -> planner.incremental(image, TOPIC, List.of(reset))))
@@ -137,16 +140,13 @@ class TieredTopicRulesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {ENABLE, "restore.point.enable"})
-    void needsFeatureLevelAndOrdinaryTopic(String key) {
-        ClusterImage image = image(FeatureLevel.TIERED_STORAGE, Map.of());
-        ClusterImage older = image(FeatureLevel.SELF_REPAIR, Map.of());
+    void needsAnOrdinaryTopic(String key) {
+        ClusterImage image = image(Map.of());
         ConfigChangePlanner planner = new ConfigChangePlanner(broker(WITH_STORE));
 
         assertThat(refusal(() -> planner.newTopic(image, "a", Map.of(key, "true"))))
                 .isEmpty();
 
-        assertThat(refusal(() -> planner.newTopic(older, "a", Map.of(key, "true"))))
-                .contains("millrace cluster upgrade");
         assertThat(refusal(() -> planner.newTopic(image, "__consumer_offsets", Map.of(key, "true"))))
                 .contains("internal topic");
     }
@@ -160,7 +160,7 @@ class TieredTopicRulesTest {
                 "millrace.remote.marker"
             })
     void clientsCannotChooseTheStore(String key) {
-        ClusterImage image = image(FeatureLevel.TIERED_STORAGE, Map.of());
+        ClusterImage image = image(Map.of());
 
         assertThatThrownBy(() -> new ConfigChangePlanner(broker(WITH_STORE))
                         .replaceAll(image, new ConfigResource(ConfigResource.Type.BROKER, ""), Map.of(key, "")))
@@ -231,7 +231,7 @@ class TieredTopicRulesTest {
 
     @Test
     void onlyTieringNeedsAStoreBecauseRestorePointsAreTheDefault() {
-        ClusterImage image = image(FeatureLevel.TIERED_STORAGE, Map.of());
+        ClusterImage image = image(Map.of());
         ConfigChangePlanner planner = new ConfigChangePlanner(broker(Map.of()));
 
         assertThat(refusal(() -> planner.newTopic(image, "a", Map.of(ENABLE, "true"))))

@@ -1,7 +1,6 @@
 package io.millrace.metadata.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
@@ -11,7 +10,6 @@ import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.RandomCommands;
 import io.millrace.metadata.command.CommandProcessor;
 import io.millrace.metadata.config.keys.TopicConfigs;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
@@ -37,17 +35,9 @@ class TopicOriginTest {
 
     @Test
     void staysWhenAClientReplacesTheConfiguration() {
-        assertThat(planner.replaceAll(image(FeatureLevel.TOPIC_ORIGINS, COPIED), TOPIC, Map.of())
+        assertThat(planner.replaceAll(image(FeatureLevel.LATEST, COPIED), TOPIC, Map.of())
                         .remove())
                 .isEmpty();
-    }
-
-    @Test
-    void isRejectedBelowItsFeatureLevel() {
-        ClusterImage older = image(FeatureLevel.TOPIC_ORIGINS - 1, Map.of());
-
-        assertThatThrownBy(() -> planner.newTopic(older, "copy", new HashMap<>(COPIED)))
-                .hasMessageContaining("needs feature level 11");
     }
 
     @Test

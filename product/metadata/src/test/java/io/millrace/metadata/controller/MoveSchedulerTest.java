@@ -14,6 +14,7 @@ import io.millrace.metadata.MetadataCommand.ChangeState;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
+import io.millrace.metadata.MetadataCommand.MoveReplicas;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataCommand.ReplicaTarget;
 import io.millrace.metadata.RandomCommands;
@@ -28,11 +29,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 
-/** Reassignments that add missing replicas and replace lost ones, in a cluster without automatic moves. */
+/** Reassignments that add missing replicas and replace lost ones, while automatic repair and balancing are off. */
 class MoveSchedulerTest {
     private static final Uuid TOPIC = new Uuid(2, 2);
 
@@ -40,7 +42,7 @@ class MoveSchedulerTest {
 
     /** Four brokers, the first and the last of them in the same rack. */
     MoveSchedulerTest() {
-        apply(new CreateCluster(new Uuid(1, 1), FeatureLevel.ACCESS));
+        apply(new CreateCluster(new Uuid(1, 1), FeatureLevel.LATEST));
         for (int id = 0; id < 4; id++) {
             apply(new RegisterBroker(RandomCommands.broker(id, id == 3 ? "a" : "abc".substring(id, id + 1), false)));
         }
@@ -53,6 +55,13 @@ class MoveSchedulerTest {
     private void changeState(int id, BrokerState state) {
         BrokerRegistration broker = Objects.requireNonNull(image.brokers().get(id));
         apply(new ChangeBrokerState(id, broker.epoch(), state));
+    }
+
+    private List<List<Integer>> targetsAt(MoveScheduler scheduler, long nanos) {
+        return scheduler.next(image, Optional.empty(), nanos).stream()
+                .flatMap(command -> command instanceof MoveReplicas move ? move.moves().stream() : Stream.empty())
+                .map(move -> move.replicas())
+                .toList();
     }
 
     private void createTopic(List<List<Integer>> assignment) {
@@ -97,16 +106,15 @@ class MoveSchedulerTest {
         changeState(1, BrokerState.FENCED);
         MoveScheduler scheduler =
                 new MoveScheduler(new MoveScheduler.Settings(false, new Factors(3, 3), 0, _ -> AutomationSettings.OFF));
-        AlterReassignments expected = new AlterReassignments(List.of(new ReplicaTarget("t", 0, List.of(0, 2))), false);
-        assertThat(scheduler.next(image, Optional.empty(), second)).contains(expected);
+        assertThat(targetsAt(scheduler, second)).containsExactly(List.of(0, 2));
 
         List<ReplicaTarget> withoutSource = IntStream.range(0, 60)
                 .mapToObj(index -> new ReplicaTarget("alone", index, List.of(2)))
                 .toList();
         apply(new AlterReassignments(withoutSource, false));
-        assertThat(scheduler.next(image, Optional.empty(), 2 * second))
+        assertThat(targetsAt(scheduler, 2 * second))
                 .as("60 reassignments without a replica to copy from")
-                .contains(expected);
+                .containsExactly(List.of(0, 2));
     }
 
     @Test
@@ -193,8 +201,7 @@ class MoveSchedulerTest {
         changeState(1, BrokerState.FENCED);
         assertThat(scheduler.next(image, Optional.empty(), 50 * second)).isEmpty();
         assertThat(scheduler.next(image, Optional.empty(), 59 * second)).isEmpty();
-        assertThat(scheduler.next(image, Optional.empty(), 60 * second))
-                .contains(new AlterReassignments(List.of(new ReplicaTarget("t", 0, List.of(0, 2))), false));
+        assertThat(targetsAt(scheduler, 60 * second)).containsExactly(List.of(0, 2));
         assertThat(never.next(image, Optional.empty(), 50 * second)).isEmpty();
         assertThat(never.next(image, Optional.empty(), 1L << 60)).isEmpty();
 

@@ -7,7 +7,6 @@ import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.ElectionSettings;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AlterReassignments;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
@@ -26,6 +25,7 @@ import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RandomCommands;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.StaticConfig;
+import io.millrace.metadata.legacy.LegacyLevel;
 import io.millrace.metadata.move.MoveKind;
 import io.millrace.metadata.move.Outage.State;
 import java.util.Collections;
@@ -406,7 +406,7 @@ class ReplicaRebuildTest {
         cluster.image = ClusterImage.EMPTY;
         cluster.apply(new CreateCluster(new Uuid(1, 1), level));
         cluster.apply(new RegisterBroker(RandomCommands.broker(0, null, false)));
-        cluster.apply(new RaiseFeatureLevel(FeatureLevel.SELF_REPAIR));
+        cluster.apply(new RaiseFeatureLevel(LegacyLevel.SELF_REPAIR));
         assertThat(AutomationSettings.of(EffectiveConfig.clusterValues(StaticConfig.EMPTY, cluster.image)))
                 .isEqualTo(new AutomationSettings(isOn, TimeUnit.MINUTES.toNanos(15), isOn));
 

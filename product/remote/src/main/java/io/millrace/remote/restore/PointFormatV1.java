@@ -1,6 +1,7 @@
 package io.millrace.remote.restore;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.InheritRemoteLogs;
 import io.millrace.metadata.MetadataCommand.InheritedLog;
 import io.millrace.metadata.MetadataCommand.RecordOrigin;
@@ -125,14 +126,10 @@ public final class PointFormatV1 {
                 metadata.quotas(),
                 HashTreePMap.empty(),
                 hasGroups ? metadata.groups() : UserGroups.EMPTY);
-<<<<<<< main
-        int level = hasGroups ? FeatureLevel.USER_GROUPS : 0;
+        int level = hasGroups ? LegacyLevel.IDENTITIES : 0;
         if (!metadata.state().isEmpty()) {
             level = FeatureLevel.TYPED_STATE;
         }
-=======
-        int level = hasGroups ? LegacyLevel.IDENTITIES : 0;
->>>>>>> mine
         out.blob(
                 ImageCodec.encode(ClusterImage.of(0, Uuid.ZERO_UUID, level, List.of(), List.of(), metadata.configs(), 0)
                         .withConfigs(metadata.configs(), metadata.state())

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 /** A rolling upgrade from a version that supports an older feature level, and brokers that are too old to join afterwards. */
 class FeatureLevelIT {
     private static final String FEATURE = "millrace.version";
-    private static final int OLD = 2;
-    private static final int NEW = 3;
+    private static final int OLD = 11;
+    private static final int NEW = 12;
 
     @Test
     void levelRisesOnceAllBrokersSupportItAndOlderBrokersAreRejected() {

@@ -12,10 +12,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -24,7 +28,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** A rebalance keeps to its throttle and outlives its command: in the controller, and with the requests of Kafka (KIP-73) below feature level 9. */
+/** Moves keep to their throttle and outlive their command: the plans of the controller, and reassignments with Kafka's throttle (KIP-73). */
 class ReplicationThrottleIT {
     private static final int MIB = 1 << 20;
     private static final int PARTITIONS = 4;
@@ -39,16 +43,27 @@ class ReplicationThrottleIT {
             List.of("leader.replication.throttled.replicas", "follower.replication.throttled.replicas");
 
     @Test
-    void throttleOfKilledCommandStaysUntilNextCommandRemovesIt() throws Exception {
-        try (StartedCluster cluster = StartedCluster.start("throttle", 2, Map.of("millrace.feature.level", "8"));
+    void throttleOfKafkaLimitsAReassignmentUntilTheNextRebalanceRemovesIt() throws Exception {
+        try (StartedCluster cluster = StartedCluster.start("throttle", 2, Map.of("auto.balance.enable", "false"));
                 Admin admin = cluster.clients().admin()) {
             createOnFirstBroker(cluster, admin, TOPIC, PARTITIONS);
-            var killed =
-                    rebalance(cluster, "--throttle", Integer.toString(RATE_MIB)).start();
+            String rate = Integer.toString(RATE_MIB * MIB);
+            set(
+                    admin,
+                    new ConfigResource(ConfigResource.Type.BROKER, ""),
+                    Map.of("leader.replication.throttled.rate", rate, "follower.replication.throttled.rate", rate));
+            set(
+                    admin,
+                    new ConfigResource(ConfigResource.Type.TOPIC, TOPIC),
+                    Map.of(THROTTLE_KEYS.getFirst(), "0:0,1:0", THROTTLE_KEYS.getLast(), "0:1,1:1"));
+            cluster.awaitMetadata();
+            var target = Optional.of(new NewPartitionReassignment(List.of(1)));
+            done(admin.alterPartitionReassignments(
+                            Map.of(new TopicPartition(TOPIC, 0), target, new TopicPartition(TOPIC, 1), target))
+                    .all());
             Awaitility.await("replication to start")
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> bytesOnSecondBroker(admin) > MIB);
-            killed.process().destroyForcibly().waitFor();
             long startNanos = System.nanoTime();
             long startBytes = bytesOnSecondBroker(admin);
             assertThat(throttles(admin)).isNotEmpty();
@@ -99,6 +114,14 @@ class ReplicationThrottleIT {
     private static void assertWithinRate(long bytes, long startNanos) {
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         assertThat((double) bytes / MIB).as("MiB in %.1f s", seconds).isLessThan(BURST_MIB + 1.25 * RATE_MIB * seconds);
+    }
+
+    private static void set(Admin admin, ConfigResource resource, Map<String, String> values) {
+        List<AlterConfigOp> changes = values.entrySet().stream()
+                .map(each ->
+                        new AlterConfigOp(new ConfigEntry(each.getKey(), each.getValue()), AlterConfigOp.OpType.SET))
+                .toList();
+        done(admin.incrementalAlterConfigs(Map.of(resource, changes)).all());
     }
 
     private static Set<TopicPartition> reassigning(Admin admin) {

@@ -5,9 +5,12 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.replication.Replicas;
+import io.millrace.replication.comparison.LogSummary;
+import io.millrace.replication.comparison.LogSummaryField;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.LogConfig.Durability;
 import io.millrace.storage.PartitionLog;
+import java.util.List;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 
@@ -59,9 +62,11 @@ public enum PlantedBug {
         if (this == SKIPS_EPOCH_CHECK || this == TRUNCATES_TO_HIGH_WATERMARK) {
             partition.setLastFetchedEpoch(-1);
         }
-        if (this == COUNTS_FETCHED_AS_DURABLE) {
-            // With the summaries of the followers' logs, a leader would notice that it has lost records, and hand over.
+        if (this == COUNTS_FETCHED_AS_DURABLE && LogSummaryField.read(partition) != null) {
+            // With the true summary of the follower's log, a leader would notice that it has lost records, and hand
+            // over.
             partition.unknownTaggedFields().clear();
+            LogSummaryField.add(partition, new LogSummary(0, 0, 0, 0, 0, List.of()));
         }
     }
 

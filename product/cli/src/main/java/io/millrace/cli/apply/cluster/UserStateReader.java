@@ -36,7 +36,7 @@ record UserStateReader(Admin admin, Resources wanted, Resources found) {
         } catch (AuthorizationException e) {
             return Optional.of("Comparing it needs Alter on the cluster.");
         } catch (UnsupportedVersionException e) {
-            return Optional.of("Apache Kafka and older Millrace brokers cannot compare it.");
+            return Optional.of("Apache Kafka cannot compare it.");
         }
     }
 

@@ -24,8 +24,7 @@ public final class BrokerMoveKeys {
     public static final Map<String, String> DEFAULTS_OF_OLDER_CLUSTERS =
             Map.of(REPAIR_ENABLE, "false", BALANCE_ENABLE, "false");
 
-    private static final String LEVEL =
-            " Needs feature level 7; the default is false in a cluster that was created below it.";
+    private static final String LEVEL = " The default is false in a cluster that was created below feature level 7.";
 
     private BrokerMoveKeys() {}
 
@@ -46,7 +45,7 @@ public final class BrokerMoveKeys {
                 broker(SLOW_BROKER_WAIT_MS, LONG, "40", ValidValues.atLeast(-1))
                         .doc("Demotes a broker if records wait for it for at least this many milliseconds, and three"
                                 + " times as long as for the others. Raise it if one broker is meant to be far away;"
-                                + " -1 demotes none. Needs feature level 11.")
+                                + " -1 demotes none.")
                         .clusterWide(),
                 broker(MOVE_RATE, LONG, "52428800", ValidValues.atLeast(1))
                         .doc("Maximum rate in bytes per second at which this broker copies the existing records of"

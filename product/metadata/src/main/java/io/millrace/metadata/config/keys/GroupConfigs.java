@@ -57,12 +57,8 @@ public final class GroupConfigs {
             return ConfigKey.group(name, LONG, defaultValue, ValidValues.between(0, WAIT_MS_MAX));
         }
 
-        static List<ConfigKey> keys() {
+        public static List<ConfigKey> keys() {
             return List.of(BACKOFF_MS, BACKOFF_MAX_MS, DELAY_MS, ORDER, WAITING_RECORDS_MAX);
-        }
-
-        public static boolean isKey(String name) {
-            return keys().stream().anyMatch(key -> key.name().equals(name));
         }
     }
 

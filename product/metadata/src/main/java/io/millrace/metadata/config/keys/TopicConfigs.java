@@ -362,13 +362,6 @@ public final class TopicConfigs {
                     .orElseThrow();
         }
 
-        /** Whether a key is one of those for keys or for values. */
-        public static boolean isKey(String name) {
-            return Stream.of(values())
-                    .anyMatch(part -> List.of(part.idValidation(), part.payloadValidation(), part.nameStrategy())
-                            .contains(name));
-        }
-
         private static List<ConfigKey> all() {
             return Stream.of(values()).flatMap(Validation::keys).toList();
         }

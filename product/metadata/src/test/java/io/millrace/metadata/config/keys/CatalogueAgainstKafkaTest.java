@@ -269,7 +269,8 @@ class CatalogueAgainstKafkaTest {
     @TestFactory
     Stream<DynamicTest> groupKeysEqualThoseOfKafka() {
         return GroupConfigs.catalogue().keys().stream()
-                .filter(key -> !GroupConfigs.Queues.isKey(key.name()))
+                .filter(key -> GroupConfigs.Queues.keys().stream()
+                        .noneMatch(own -> own.name().equals(key.name())))
                 .map(key -> DynamicTest.dynamicTest(
                         key.name(), () -> compare(key, kafkaKey(GroupConfig.CONFIG_DEF.configKeys(), key))));
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The default of min.insync.replicas in clusters that were created at {@link FeatureLevel#DISK_FAULTS} or later: 2 for a partition with three
+ * The default of min.insync.replicas in clusters that were created at feature level 9 or later: 2 for a partition with three
  * or more replicas, otherwise 1. Pure.
  *
  * <p>Two kinds of marks are in the cluster state. One marks such a

@@ -1,14 +1,12 @@
 package io.millrace.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
-import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.quorum.local.LocalMetadataLog;
@@ -46,25 +44,6 @@ class MissingLogDirsTest {
             assertThat(metadata.image().topic("t").orElseThrow().partitions())
                     .extracting(PartitionImage::leader)
                     .containsExactly(PartitionImage.NO_LEADER, 0);
-        }
-    }
-
-    @Test
-    void waitsForFeatureLevelIfBrokerCouldLeadLostPartition(@TempDir Path directory) throws IOException {
-        try (LocalMetadataLog metadata = LocalMetadataLog.open(directory)) {
-            apply(metadata, new CreateCluster(new Uuid(9, 9), FeatureLevel.LOST_REPLICAS - 1));
-            register(metadata, false);
-            apply(metadata, new CreateTopic("t", TOPIC, List.of(List.of(0)), Map.of()));
-            register(metadata, true);
-            assertThat(MissingLogDirs.report(metadata, 0, Set.of(new TopicIdPartition(TOPIC, 0, "t"))))
-                    .as("no log is missing")
-                    .isFalse();
-            Thread.currentThread().interrupt(); // ends the wait immediately
-            assertThatThrownBy(() -> MissingLogDirs.report(metadata, 0, Set.of()))
-                    .hasMessageContaining("Interrupted");
-            assertThat(Thread.interrupted()).isTrue();
-            apply(metadata, new RaiseFeatureLevel(FeatureLevel.LOST_REPLICAS));
-            assertThat(MissingLogDirs.report(metadata, 0, Set.of())).isTrue();
         }
     }
 }

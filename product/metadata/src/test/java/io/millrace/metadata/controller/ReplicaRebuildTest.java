@@ -23,6 +23,7 @@ import io.millrace.metadata.MetadataCommand.SetMaintenance;
 import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RandomCommands;
+import io.millrace.metadata.command.ExplicitReplicationFactor;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.StaticConfig;
 import io.millrace.metadata.legacy.LegacyLevel;
@@ -72,9 +73,9 @@ class ReplicaRebuildTest {
         assertThat(cluster.partition(0).replicas()).containsExactly(0, 1, 5);
         assertThat(cluster.image.moves().inProgress()).isEmpty();
         assertThat(cluster.states()).isEmpty();
-        assertThat(cluster.image.configs())
+        assertThat(cluster.image.state().parts())
                 .as("marks of explicit replicas")
-                .containsOnlyKeys(ElectionSettings.ALL_BROKERS);
+                .doesNotContain(ExplicitReplicationFactor.mark("t").part());
         long version = cluster.image.version();
         cluster.passDelay();
         assertThat(cluster.image.version()).isEqualTo(version);

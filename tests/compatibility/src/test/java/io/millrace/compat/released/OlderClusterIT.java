@@ -21,8 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 class OlderClusterIT {
     @Test
     void brokerChangesNothingBesideOlderOnesAndMigratesWhenAllHaveStopped(@TempDir Path directory) throws Exception {
-        Path old = UpgradedCluster.builtRelease("previous-release");
-        try (var cluster = UpgradedCluster.withTls(old, Certificate.of(directory, "broker"), Map.of("millrace.feature.level", "8"))) {
+        Path old = UpgradedCluster.previousRelease();
+        try (var cluster = UpgradedCluster.withTls(
+                old, Certificate.of(directory, "broker"), Map.of("millrace.feature.level", "8"))) {
             cluster.run(old, "topic create orders --replication-factor 3");
             StartedBroker first = cluster.brokers().getFirst();
             first.stop();

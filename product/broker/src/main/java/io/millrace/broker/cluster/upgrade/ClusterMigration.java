@@ -1,21 +1,22 @@
 package io.millrace.broker.cluster.upgrade;
 
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.broker.cluster.join.VersionProbe;
-import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.MetadataLog;
-import io.millrace.quorum.local.NodeIdentity;
-import io.millrace.quorum.local.CorruptMetadataException;
-import io.millrace.quorum.ratis.StoredQuorum;
-import io.millrace.quorum.ratis.UpgradableMetadataLog;
-import io.millrace.metadata.CommandResult;
-import io.millrace.metadata.command.SuperGroupsInFiles;
-import io.millrace.metadata.access.UserGroups;
 import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ClusterMember;
+import io.millrace.metadata.CommandResult;
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AlterUserGroups;
 import io.millrace.metadata.MetadataCommand.MigrateCluster;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.access.UserGroups;
+import io.millrace.metadata.command.SuperGroupsInFiles;
+import io.millrace.metadata.legacy.LegacyLevel;
+import io.millrace.quorum.local.CorruptMetadataException;
+import io.millrace.quorum.local.NodeIdentity;
+import io.millrace.quorum.ratis.StoredQuorum;
+import io.millrace.quorum.ratis.UpgradableMetadataLog;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -89,10 +90,13 @@ public final class ClusterMigration {
             if (!UpgradableMetadataLog.isCluster(metaDirectory) || !NodeIdentity.isMember(metaDirectory)) {
                 return ClusterImage.EMPTY;
             }
-            Uuid cluster = NodeIdentity.readOrCreate(metaDirectory, OptionalInt.empty()).clusterId();
+            Uuid cluster = NodeIdentity.readOrCreate(metaDirectory, OptionalInt.empty())
+                    .clusterId();
             return StoredQuorum.readUpToLevel(metaDirectory, cluster, FeatureLevel.OLDEST);
         } catch (CorruptMetadataException e) {
-            LOG.debug("The metadata is damaged. Opening it reports that, and moves it aside if the broker can join again", e);
+            LOG.debug(
+                    "The metadata is damaged. Opening it reports that, and moves it aside if the broker can join again",
+                    e);
             return ClusterImage.EMPTY;
         }
     }
@@ -107,7 +111,8 @@ public final class ClusterMigration {
     }
 
     private List<String> addresses(ClusterImage image) {
-        return Stream.concat(image.members().values().stream().map(ClusterMember::address), join.stream()).toList();
+        return Stream.concat(image.members().values().stream().map(ClusterMember::address), join.stream())
+                .toList();
     }
 
     private static void migrate(MetadataLog metadata) throws IOException {
@@ -124,9 +129,10 @@ public final class ClusterMigration {
      *
      * @throws IOException if such a group has come into use since the migration
      */
-    public static void deactivateSuperGroups(MetadataLog metadata, int brokerId, Set<KafkaPrincipal> superUsers) throws IOException {
+    public static void deactivateSuperGroups(MetadataLog metadata, int brokerId, Set<KafkaPrincipal> superUsers)
+            throws IOException {
         @Nullable BrokerRegistration last = metadata.image().brokers().get(brokerId);
-        if (last == null || last.featureLevels().contains(FeatureLevel.USER_GROUPS)) {
+        if (last == null || last.featureLevels().contains(LegacyLevel.IDENTITIES)) {
             return;
         }
         Set<String> groups = new TreeSet<>();

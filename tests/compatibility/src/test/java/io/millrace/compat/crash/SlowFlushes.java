@@ -12,10 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Delays the flushes of brokers, with a library that the dynamic linker loads before the C library. */
-final class SlowFlushes {
+public final class SlowFlushes {
     private final Path directory;
 
-    SlowFlushes(Path directory) {
+    public SlowFlushes(Path directory) {
         Prerequisite.command("cc");
         this.directory = directory;
         ForkedCommand.of("cc", "-shared", "-fPIC", "-o", library().toString(), "src/test/resources/slow-flushes.c")
@@ -32,13 +32,13 @@ final class SlowFlushes {
     }
 
     /** Returns the same host, on which {@link #set} has an effect. */
-    Host on(Host host, int broker) {
+    public Host on(Host host, int broker) {
         List<String> prefix = new ArrayList<>(host.commandPrefix());
         prefix.addAll(List.of("env", "LD_PRELOAD=" + library(), "FLUSH_DELAY_FILE=" + delayFile(broker)));
         return new Host(host.address(), prefix);
     }
 
-    void set(int broker, Duration delay) throws IOException {
+    public void set(int broker, Duration delay) throws IOException {
         Path next = Files.writeString(directory.resolve("next-delay"), Long.toString(delay.toMillis()));
         Files.move(next, delayFile(broker), StandardCopyOption.ATOMIC_MOVE);
     }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.millrace.compat.Checkout;
 import io.millrace.compat.ClusterMetadata;
 import io.millrace.compat.ForkedCommand;
+import io.millrace.compat.Host;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.StartedBroker;
 import io.millrace.compat.StartedCluster;
@@ -57,17 +58,24 @@ final class UpgradedCluster implements AutoCloseable {
     /** Starts brokers with SASL_SSL. Clients and commands log in as {@code admin}. */
     static UpgradedCluster withTls(Path program, Certificate certificate, Map<String, String> settings)
             throws IOException {
+        return withTls("upgraded-with-tls", program, certificate, Host.LOCAL, settings);
+    }
+
+    /** @param lastHost that of broker 2 */
+    static UpgradedCluster withTls(
+            String name, Path program, Certificate certificate, Host lastHost, Map<String, String> settings)
+            throws IOException {
         Map<String, String> all = settingsOf(program, settings);
         all.putAll(Map.of(
                 "listener.security.protocol.map", "PLAINTEXT:SASL_SSL",
                 "ssl.keystore.location", certificate.pem().toString(),
                 "transaction.state.log.num.partitions", "3"));
-        StartedCluster cluster = StartedCluster.start("upgraded-with-tls", 1, all);
+        StartedCluster cluster = StartedCluster.start(name, 1, all);
         try {
             Path data = cluster.broker(0).home().resolve("data");
             all.put("join.key.file", data.resolve("meta/cluster.key").toString());
-            cluster.addBroker("upgraded-with-tls", all);
-            cluster.addBroker("upgraded-with-tls", all);
+            cluster.addBroker(name, all);
+            cluster.addBroker(name, lastHost, all);
             Path clientConfig = data.resolve("client.properties");
             cluster.logIn(clientConfig);
             ClusterMetadata.awaitThreeVoters(cluster.clients());
@@ -88,6 +96,11 @@ final class UpgradedCluster implements AutoCloseable {
         return cluster.brokers();
     }
 
+    /** Returns the options with which a command of another cluster reads this one. */
+    String asSource() {
+        return "--from " + cluster.bootstrap() + (login.isEmpty() ? "" : " --from-config " + login.getLast());
+    }
+
     JavaClients clients() {
         return cluster.clients();
     }
@@ -99,14 +112,22 @@ final class UpgradedCluster implements AutoCloseable {
      */
     void upgradeBroker(int id, Path program, OrderedLoad load) throws ExecutionException, InterruptedException {
         run(program, "cluster safe-to-stop " + id + " --wait");
+        restartWithNewProgram(id, load);
+        awaitAllInSync();
+        load.awaitProgress();
+    }
+
+    void restartWithNewProgram(int id, OrderedLoad load) throws ExecutionException, InterruptedException {
         StartedBroker broker = cluster.broker(id);
         broker.stop();
         broker.expectFailuresSince(0); // what a released program logs cannot be changed
         load.awaitProgress();
         broker.set("launcher", NEW.toString());
         broker.startAgain();
+    }
+
+    void awaitAllInSync() {
         cluster.awaitAllInSync();
-        load.awaitProgress();
     }
 
     void raiseFeatureLevel() {

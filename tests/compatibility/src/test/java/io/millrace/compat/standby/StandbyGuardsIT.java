@@ -48,7 +48,8 @@ class StandbyGuardsIT {
             for (String topic : List.of("deleted", "recreated", "purged", "shortened", "own", "old")) {
                 primary.write(topic, RECORDS);
             }
-            primary.millrace("topic", "purge", "old").assertSucceeded();
+            primary.millrace("topic", "purge", "old", "-X", "client.id=millrace-standby")
+                    .assertSucceeded();
             primary.write("old", List.of("d"));
             standby.write("own", List.of("mine"));
             standby.follow(primary);
@@ -107,7 +108,8 @@ class StandbyGuardsIT {
     }
 
     private static void assertOnlyItsReplicasCanBeChanged(Region standby, String copy) {
-        assertThat(standby.millrace("config", "set", "--topic", copy, "retention.ms=1")
+        assertThat(standby.millrace(
+                                "config", "set", "--topic", copy, "retention.ms=1", "-X", "client.id=millrace-standby")
                         .assertFailed()
                         .err())
                 .contains("Change it on the primary");

@@ -7,8 +7,15 @@ import static io.millrace.metadata.state.StateScope.BROKER;
 import static io.millrace.metadata.state.StateScope.CLUSTER;
 import static io.millrace.metadata.state.StateScope.GROUP;
 import static io.millrace.metadata.state.StateScope.NAME;
+import static io.millrace.metadata.state.StateScope.PARTITION;
 import static io.millrace.metadata.state.StateScope.TOPIC;
 
+import io.millrace.metadata.standby.CopyLimits;
+import io.millrace.metadata.standby.CopyMark;
+import io.millrace.metadata.standby.CopyProgress;
+import io.millrace.metadata.standby.CopyRow;
+import io.millrace.metadata.standby.InheritedKeys;
+import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.metadata.state.CopyKind;
 import io.millrace.metadata.state.DeadLetterLogin;
 import io.millrace.metadata.state.GroupNames;
@@ -22,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Declares all parts of {@link ClusterImage#state}, each with the copies that get it. A part of type Boolean is a mark: its only value is
@@ -83,6 +91,37 @@ public final class StateParts {
     /** In a copy, the user that copies the group's configuration directs the dead letters. */
     public static final StatePart<String, DeadLetterLogin> DEAD_LETTER_USERS =
             part(13, "dead-letter users", GROUP, DeadLetterLogin.class, IN_NO_COPY);
+
+    /** Makes this cluster a standby. Only {@link MetadataCommand.ChangeStandby} changes it. */
+    public static final StatePart<Single, StandbyLink> STANDBY_LINK =
+            part(20, "standby link", CLUSTER, StandbyLink.class, IN_NO_COPY, SET_BY_OPERATOR);
+
+    public static final StatePart<Single, CopyProgress> COPY_PROGRESS =
+            part(21, "copy progress", CLUSTER, CopyProgress.class, IN_NO_COPY);
+
+    /** On a primary: how often each standby has copied its metadata, by the standby's cluster id. An older disk has a lower number. */
+    public static final StatePart<String, Long> COPY_COUNTS = part(22, "copy counts", NAME, Long.class, IN_NO_COPY);
+
+    /** Only {@link MetadataCommand.ChangeStandby} changes a mark. That also removes the topic's entries of the next four parts. */
+    public static final StatePart<String, CopyMark> COPY_MARKS =
+            part(23, "copy marks", TOPIC, CopyMark.class, IN_NO_COPY);
+
+    /** The topics of a standby that have a stop or delayed changes. */
+    public static final StatePart<String, CopyRow> COPY_ROWS = part(24, "copy rows", TOPIC, CopyRow.class, IN_NO_COPY);
+
+    /** The time at which a copy last had all records, for the topics that later cuts have left out. */
+    public static final StatePart<String, Long> COPY_COMPLETE_MS =
+            part(25, "copy complete times", TOPIC, Long.class, IN_NO_COPY);
+
+    /** The reason why the copy of a partition has stopped for good. The primary may not show that reason any longer. */
+    public static final StatePart<TopicPartition, String> COPY_STOPS =
+            part(26, "copy stops", PARTITION, String.class, IN_NO_COPY);
+
+    public static final StatePart<String, CopyLimits> COPY_LIMITS =
+            part(27, "copy cleanup limits", TOPIC, CopyLimits.class, IN_NO_COPY);
+
+    public static final StatePart<String, InheritedKeys> COPY_INHERITED_KEYS =
+            part(28, "inherited keys of copies", TOPIC, InheritedKeys.class, IN_NO_COPY);
 
     private StateParts() {}
 

@@ -21,7 +21,7 @@ import io.millrace.coordinator.transaction.TransactionCoordinator;
 import io.millrace.coordinator.transaction.TransactionCoordinatorService;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataLog;
-import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.ReadOnly;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.SchemasTopicRules;
 import io.millrace.metadata.config.keys.ConfigValues;
@@ -176,7 +176,7 @@ final class CoordinatorSetup {
                         new ShardLimits(
                                 GroupConfig.DEFAULTS.maxWaitingRequests(), () -> SchemasTopicRules.MESSAGE_BYTES_MAX)),
                 quotas,
-                () -> StandbyMarks.hasLink(metadata.image())));
+                () -> ReadOnly.schemas(metadata.image())));
     }
 
     /** Applies the dynamic settings of consumer groups. */

@@ -1,6 +1,7 @@
 package io.millrace.api.standby;
 
 import io.millrace.metadata.StoredScramCredential;
+import io.millrace.metadata.standby.CopyProgress;
 import io.millrace.protocol.operation.OperationType;
 import java.util.Base64;
 import java.util.List;

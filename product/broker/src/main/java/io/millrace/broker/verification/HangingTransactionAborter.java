@@ -158,7 +158,7 @@ public final class HangingTransactionAborter implements AutoCloseable {
                 PartitionLog log = partition == null ? null : partition.logIfOpen();
                 if (partition != null
                         && log != null
-                        && !partition.copyRole().mark().isCopy()
+                        && !partition.isCopy()
                         && log.firstUnstableOffset().isPresent()
                         && partition.check(-1) == Errors.NONE) {
                     partitions.add(partition);

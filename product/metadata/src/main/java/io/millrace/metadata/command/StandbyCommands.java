@@ -1,20 +1,26 @@
 package io.millrace.metadata.command;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.ElectionSettings;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.StateParts;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.standby.CopyMark;
+import io.millrace.metadata.state.StatePart;
+import io.millrace.metadata.state.StateScope.Single;
 import java.util.OptionalLong;
-import org.apache.kafka.common.config.ConfigResource;
+import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Applies the changes of a standby's link and topics. */
 final class StandbyCommands {
+    /** These hold only until the topic's mark changes, because a mark can truncate the topic. */
+    private static final Set<StatePart<?, ?>> OF_MARK =
+            Set.of(StateParts.COPY_ROWS, StateParts.COPY_COMPLETE_MS, StateParts.COPY_STOPS, StateParts.COPY_LIMITS);
+
     private StandbyCommands() {}
 
     static Applied change(ClusterImage image, MetadataCommand.ChangeStandby command) {
@@ -24,9 +30,7 @@ final class StandbyCommands {
         }
         ImageBuilder next = ImageBuilder.of(image);
         if (!command.link().equals(command.expected())) {
-            next.configs(
-                    ElectionSettings.ALL_BROKERS,
-                    StandbyMarks.with(command.link(), image.configs(ElectionSettings.ALL_BROKERS)));
+            next.state(StateParts.STANDBY_LINK.change(Single.KEY, command.link()));
         }
         for (MetadataCommand.MarkChange change : command.topics()) {
             image.topic(change.topicId()).ifPresent(topic -> mark(image, next, topic, change));
@@ -43,8 +47,10 @@ final class StandbyCommands {
         }
         CopyMark.Rewind rewind = change.mark().rewind();
         boolean rewinds = !rewind.equals(before.rewind());
-        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
-        next.configs(resource, StandbyMarks.with(change.mark(), image.configs(resource)));
+        next.state(StateParts.COPY_MARKS.set(topic.name(), change.mark()));
+        image.state().ofTopic(topic.name()).entries().stream()
+                .filter(entry -> OF_MARK.contains(entry.part()))
+                .forEach(entry -> next.state(entry.removal()));
         for (int index = 0; index < topic.partitions().size(); index++) {
             PartitionImage partition = topic.partitions().get(index);
             if (rewinds) {

@@ -5,12 +5,18 @@ import static org.apache.kafka.common.config.ConfigResource.Type.TOPIC;
 
 import io.millrace.metadata.SlowBrokers;
 import io.millrace.metadata.StateParts;
+import io.millrace.metadata.standby.CopyLimits;
+import io.millrace.metadata.standby.CopyRow;
+import io.millrace.metadata.standby.InheritedKeys;
 import io.millrace.metadata.state.DeadLetterLogin;
 import io.millrace.metadata.state.GroupNames;
 import io.millrace.metadata.state.PinnedPartitions;
+import io.millrace.metadata.state.StatePart;
 import io.millrace.metadata.state.StoreMarker;
+import io.millrace.protocol.operation.RecordJson;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The configuration keys and texts in which feature levels up to 11 store each part of the state. Newer parts have none. */
 final class HiddenKeys {
@@ -66,9 +72,61 @@ final class HiddenKeys {
                     KeyPlace.of(GROUP, "millrace.dead.letter.user"),
                     List.of("millrace.dead.letter.claims"),
                     login -> List.of(login.user(), login.claims()),
-                    (_, texts) -> new DeadLetterLogin(texts.get(0), texts.get(1))));
+                    (_, texts) -> new DeadLetterLogin(texts.get(0), texts.get(1))),
+            json(StateParts.STANDBY_LINK, KeyPlace.ofCluster("millrace.standby.link")),
+            json(StateParts.COPY_PROGRESS, KeyPlace.ofCluster("millrace.standby.progress")),
+            HiddenKey.of(
+                    StateParts.COPY_COUNTS,
+                    KeyPlace.withSuffix("millrace.standby.count."),
+                    String::valueOf,
+                    Long::valueOf),
+            json(StateParts.COPY_MARKS, KeyPlace.of(TOPIC, "millrace.standby.copy")),
+            HiddenKey.of(
+                    StateParts.COPY_ROWS,
+                    KeyPlace.of(TOPIC, "millrace.standby.copy.row"),
+                    RowJson::format,
+                    RowJson::parse),
+            HiddenKey.of(
+                    StateParts.COPY_COMPLETE_MS,
+                    KeyPlace.of(TOPIC, "millrace.standby.copy.complete.ms"),
+                    String::valueOf,
+                    Long::valueOf),
+            HiddenKey.ofText(StateParts.COPY_STOPS, KeyPlace.withPartition("millrace.standby.copy.stop.")),
+            HiddenKey.of(
+                    StateParts.COPY_LIMITS,
+                    KeyPlace.of(TOPIC, "millrace.standby.copy.cleanup.limits"),
+                    limits -> limits.offsets().stream().map(String::valueOf).collect(Collectors.joining(",")),
+                    text -> new CopyLimits(
+                            split(text).stream().map(Long::valueOf).toList())),
+            HiddenKey.of(
+                    StateParts.COPY_INHERITED_KEYS,
+                    KeyPlace.of(TOPIC, "millrace.standby.inherited"),
+                    keys -> String.join(",", keys.names()),
+                    text -> new InheritedKeys(split(text))));
+
+    /** A {@link CopyRow} with its state in lower case. */
+    private record RowJson(String name, String state, long lag, long atRisk, String problem, String heldBack) {
+        static String format(CopyRow row) {
+            return RecordJson.write(new RowJson(
+                    row.name(), row.state().word(), row.lag(), row.atRisk(), row.problem(), row.heldBack()));
+        }
+
+        static CopyRow parse(String text) {
+            RowJson row = RecordJson.read(RowJson.class, text);
+            return new CopyRow(
+                    row.name, CopyRow.State.ofWord(row.state), row.lag, row.atRisk, row.problem, row.heldBack);
+        }
+    }
 
     private HiddenKeys() {}
+
+    private static <K, V> HiddenKey<K, V> json(StatePart<K, V> part, KeyPlace<K> place) {
+        return HiddenKey.of(part, place, RecordJson::write, text -> RecordJson.read(part.valueType(), text));
+    }
+
+    private static List<String> split(String text) {
+        return text.isEmpty() ? List.of() : List.of(text.split(",", -1));
+    }
 
     private static String format(SlowBrokers.Mark mark) {
         SlowBrokers.Evidence evidence = mark.evidence();

@@ -1,6 +1,6 @@
 /**
- * The state of a standby cluster: its {@link io.millrace.metadata.standby.StandbyLink} to the primary, and the {@link
- * io.millrace.metadata.standby.CopyMark} of each topic. {@code StandbyMarks} stores both.
+ * The values of a standby's state: its {@link io.millrace.metadata.standby.StandbyLink} to the primary, the {@link
+ * io.millrace.metadata.standby.CopyMark} of each topic, and the progress of the copy. {@code StateParts} declares their parts.
  */
 @NullMarked
 package io.millrace.metadata.standby;

@@ -2,7 +2,7 @@ package io.millrace.metadata.team;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.InternalTopics;
-import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.ReadOnly;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -82,7 +82,7 @@ public record TeamLimits(String prefix, SortedMap<String, Long> values) {
 
     /** A standby has to take whatever its primary has, also if that is older than a limit. */
     public static boolean areEnforced(ClusterImage image) {
-        return !StandbyMarks.hasLink(image);
+        return !ReadOnly.followsAnotherCluster(image);
     }
 
     /** Returns the limits that hold for a group or transactional id: those of each of its prefixes. Internal topics have none. */

@@ -1,6 +1,5 @@
 package io.millrace.migration.restore;
 
-import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.cluster.ClusterPolicies;
@@ -116,11 +115,9 @@ final class PointSource implements BatchSource {
     }
 
     private Map<String, String> ownConfig(String topic) {
-        Map<String, String> own = new HashMap<>(point.metadata()
+        return point.metadata()
                 .configs()
-                .getOrDefault(new ConfigResource(ConfigResource.Type.TOPIC, topic), HashTreePMap.empty()));
-        own.keySet().removeIf(key -> key.startsWith(StandbyMarks.PREFIX));
-        return own;
+                .getOrDefault(new ConfigResource(ConfigResource.Type.TOPIC, topic), HashTreePMap.empty());
     }
 
     private boolean isCompacted(String topic) {

@@ -16,7 +16,6 @@ import io.millrace.registry.state.SubjectVersion;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
@@ -24,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers the requests that submit a schema: registration, look-up by content, and tests of compatibility.
  *
- * @param isStandby whether another cluster assigns the ids of this registry
+ * @param readOnlyReason empty while this registry may assign ids
  */
-record RegistrationRoutes(Parsers parsers, SchemaResponses json, BooleanSupplier isStandby) {
+record RegistrationRoutes(Parsers parsers, SchemaResponses json, Supplier<Optional<String>> readOnlyReason) {
     /** Each further attempt means that another client has changed the subject. */
     private static final int ATTEMPTS_MAX = 100;
 
@@ -94,11 +93,9 @@ record RegistrationRoutes(Parsers parsers, SchemaResponses json, BooleanSupplier
             return new Plan(existing.get(), null);
         }
         Registration.requireMode(state.settings(), subject);
-        if (isStandby.getAsBoolean()) {
-            throw new RegistryException(
-                    ErrorCode.NOT_PERMITTED,
-                    "This cluster is a standby, and its primary assigns the ids of schemas. Register the schema there.");
-        }
+        readOnlyReason.get().ifPresent(reason -> {
+            throw new RegistryException(ErrorCode.NOT_PERMITTED, reason);
+        });
         if (id > 0) {
             throw notInImportMode(subject);
         }

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,9 +55,9 @@ public final class RegistryApi implements AutoCloseable {
     /** Most of these threads wait for the log, which commits their records together. */
     private final BlockingPool others = new BlockingPool("registry-write", 16);
 
-    /** @param isStandby whether another cluster assigns the ids of this registry */
-    public RegistryApi(RegistryStore store, BooleanSupplier isStandby) {
-        this.routes = new Routes(isStandby);
+    /** @param readOnlyReason empty while this registry may assign ids */
+    public RegistryApi(RegistryStore store, Supplier<Optional<String>> readOnlyReason) {
+        this.routes = new Routes(readOnlyReason);
         this.store = store;
     }
 

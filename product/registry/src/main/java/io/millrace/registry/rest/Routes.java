@@ -8,9 +8,10 @@ import io.millrace.registry.state.RegistryException;
 import io.millrace.registry.state.Settings;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
@@ -21,7 +22,7 @@ public final class Routes {
     private static final String VERSION = "/subjects/*/versions/*";
     private static final String EXPORT = "/millrace/export";
     /** For questions about the routes. It answers no request. */
-    static final Routes TABLE = new Routes(() -> false);
+    static final Routes TABLE = new Routes(Optional::empty);
 
     private final List<Route> routes = new ArrayList<>();
 
@@ -39,12 +40,12 @@ public final class Routes {
         }
     }
 
-    Routes(BooleanSupplier isStandby) {
+    Routes(Supplier<Optional<String>> readOnlyReason) {
         Parsers parsers = new Parsers();
         SchemaResponses json = new SchemaResponses(parsers);
         SchemaRoutes schemas = new SchemaRoutes(json);
         SubjectRoutes subjects = new SubjectRoutes(json);
-        RegistrationRoutes registrations = new RegistrationRoutes(parsers, json, isStandby);
+        RegistrationRoutes registrations = new RegistrationRoutes(parsers, json, readOnlyReason);
 
         add("GET", "/schemas/ids/*", schemas::byId);
         add("GET", "/schemas/ids/*/schema", schemas::textById);

@@ -11,7 +11,6 @@ import io.millrace.security.acl.ClientAccess;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class LazyRegistry implements LocalRegistry, ShardElectionListener, AutoCloseable {
     private final Supplier<RegistryCoordinator> factory;
     private final ClientQuotas quotas;
-    private final BooleanSupplier isStandby;
+    private final Supplier<Optional<String>> readOnlyReason;
 
     /** Written with the lock of this object, as the field below. */
     private volatile @Nullable Created created;
@@ -29,8 +28,9 @@ public final class LazyRegistry implements LocalRegistry, ShardElectionListener,
 
     private record Created(RegistryCoordinator coordinator, RegistryApi api) {}
 
-    public LazyRegistry(Supplier<RegistryCoordinator> factory, ClientQuotas quotas, BooleanSupplier isStandby) {
-        this.isStandby = isStandby;
+    public LazyRegistry(
+            Supplier<RegistryCoordinator> factory, ClientQuotas quotas, Supplier<Optional<String>> readOnlyReason) {
+        this.readOnlyReason = readOnlyReason;
         this.factory = factory;
         this.quotas = quotas;
     }
@@ -39,7 +39,7 @@ public final class LazyRegistry implements LocalRegistry, ShardElectionListener,
     private synchronized Optional<Created> open() {
         if (created == null && !closed) {
             RegistryCoordinator coordinator = factory.get();
-            created = new Created(coordinator, new RegistryApi(coordinator, isStandby));
+            created = new Created(coordinator, new RegistryApi(coordinator, readOnlyReason));
         }
         return Optional.ofNullable(created);
     }

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -58,7 +59,7 @@ final class FaultyLog implements ShardLog, AutoCloseable {
                         this, () -> new Timestamps(1, 1), atOnce, Runnable::run, Runnable::run)
                 .limitedBy(budget);
         coordinator = new RegistryCoordinator("schemas", environment, new ShardLimits(100, () -> batchBytesMax));
-        api = new RegistryApi(coordinator, () -> false);
+        api = new RegistryApi(coordinator, Optional::empty);
         coordinator.onElection(0, 0);
     }
 

@@ -10,6 +10,7 @@ import io.millrace.formats.registry.RegistryTransport;
 import io.millrace.registry.state.RegistryCoordinator;
 import io.millrace.storage.TransactionVerificationState;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -30,7 +31,7 @@ public final class MemoryRegistry implements RegistryTransport, AutoCloseable {
         coordinator = new RegistryCoordinator(
                 "memory", direct, new ShardLimits(PENDING_COMMANDS_MAX, () -> RegistryApi.REQUEST_CHARS_MAX));
         coordinator.onElection(0, 0);
-        api = new RegistryApi(coordinator, () -> false);
+        api = new RegistryApi(coordinator, Optional::empty);
     }
 
     private static final class DiscardingLog implements ShardLog {

@@ -16,6 +16,7 @@ import io.millrace.registry.state.RegistryState;
 import io.millrace.registry.state.RegistryStore;
 import io.millrace.system.BlockingPool;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -51,7 +52,7 @@ class RegistryApiTest {
                 return log.coordinator().write(write);
             }
         };
-        try (RegistryApi api = new RegistryApi(store, () -> false)) {
+        try (RegistryApi api = new RegistryApi(store, Optional::empty)) {
             return request.apply(
                     new Rest(sent -> api.submit(sent, RegistryCaller.BROKER).join()));
         }
@@ -130,7 +131,7 @@ class RegistryApiTest {
 
     @Test
     void needsTheTopicOnlyForAValidWrite() {
-        try (RegistryApi api = new RegistryApi(log.coordinator(), () -> false)) {
+        try (RegistryApi api = new RegistryApi(log.coordinator(), Optional::empty)) {
             Rest empty = new Rest(request -> api.submitToEmpty(request, RegistryCaller.BROKER)
                     .join()
                     .orElse(new RegistryResponse(200, "\"needs the topic\"")));
@@ -152,7 +153,7 @@ class RegistryApiTest {
         CompletableFuture<Boolean> release = new CompletableFuture<>();
         TestCaller stalled = new TestCaller(_ -> release.join());
         RegistryRequest lookUp = new RegistryRequest("POST", "/subjects/s", body(avro("R")));
-        try (RegistryApi api = new RegistryApi(log.coordinator(), () -> false)) {
+        try (RegistryApi api = new RegistryApi(log.coordinator(), Optional::empty)) {
             List<CompletableFuture<RegistryResponse>> replies = IntStream.range(0, 20)
                     .mapToObj(_ -> api.submit(lookUp, stalled))
                     .toList();

@@ -45,6 +45,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -170,6 +171,24 @@ public final class Partition {
 
     public CopyRole copyRole() {
         return copyRole;
+    }
+
+    /** Whether clients can neither append nor delete records. */
+    public boolean isReadOnly() {
+        return copyRole.mark().isReadOnly();
+    }
+
+    /** Whether the log has only records of another cluster, whose coordinators end its transactions. */
+    public boolean isCopy() {
+        return copyRole.mark().isCopy();
+    }
+
+    /** Returns the offset at which a client's leader epoch ends, if it may be an epoch of the cluster that this log has copied. */
+    public OptionalLong endOfCopiedEpoch(int leaderEpoch) {
+        var rewind = copyRole.mark().rewind();
+        return rewind.isPromotion() && leaderEpoch >= 0
+                ? rewind.endOf(id.partition(), leaderEpoch)
+                : OptionalLong.empty();
     }
 
     public TopicSettings settings() {

@@ -12,7 +12,7 @@ import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.MetadataCommand.MarkChange;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataLog;
-import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.ReadOnly;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.replication.ModelMetadata;
@@ -51,7 +51,7 @@ class ReplacedPartitionTest {
         cluster.reliable = true;
         metadata.subscribe(replicas);
         metadata.subscribe((_, after, _) -> {
-            if (StandbyMarks.hasLink(after)) {
+            if (ReadOnly.followsAnotherCluster(after)) {
                 reportEmptyFollower(after);
             }
         });

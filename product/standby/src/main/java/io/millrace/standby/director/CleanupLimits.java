@@ -1,12 +1,14 @@
 package io.millrace.standby.director;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.StateParts;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.metadata.standby.CopyLimits;
 import io.millrace.metadata.standby.CopyMark;
+import io.millrace.metadata.state.StateChange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -50,13 +52,13 @@ final class CleanupLimits {
         }
         ClusterImage image = clusters.latest();
         Map<TopicIdPartition, Candidate> next = measure(topics);
-        List<ConfigChange> changes = new ArrayList<>();
+        List<StateChange<?, ?>> changes = new ArrayList<>();
         long changed = 0;
         for (TopicImage topic : topics) {
             List<Long> stored = StandbyMarks.cleanupLimits(image, topic.name());
             List<Long> limits = limits(image, topic, stored, next);
             if (!limits.equals(stored)) {
-                changes.add(StandbyMarks.storeCleanupLimits(topic.name(), limits));
+                changes.add(StateParts.COPY_LIMITS.set(topic.name(), new CopyLimits(limits)));
                 changed += limits.size();
             }
         }

@@ -1,17 +1,17 @@
 package io.millrace.standby.director;
 
-import io.millrace.api.standby.CopyProgress;
 import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.coordinator.share.ShareStateStore;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand;
-import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.standby.CopyMark;
+import io.millrace.metadata.standby.CopyProgress;
 import io.millrace.metadata.standby.StandbyLink;
+import io.millrace.metadata.state.StateChange;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.TransferListener;
 import io.millrace.migration.admin.AdminResponses;
@@ -145,7 +145,7 @@ final class Clusters implements AutoCloseable {
     }
 
     CopyProgress progress() {
-        return CopyProgress.of(metadata.image(), link.primaryId());
+        return StandbyMarks.progress(metadata.image(), link.primaryId());
     }
 
     /** Returns an image with all changes so far. */
@@ -160,8 +160,8 @@ final class Clusters implements AutoCloseable {
         }
     }
 
-    void change(List<ConfigChange> changes) {
-        Pieces.of(changes).forEach(piece -> submit(new MetadataCommand.ChangeConfigs(piece)));
+    void change(List<StateChange<?, ?>> changes) {
+        Pieces.of(changes).forEach(piece -> submit(new MetadataCommand.ChangeState(piece)));
     }
 
     /** A group that has members here, or has expired, is left as it is. */

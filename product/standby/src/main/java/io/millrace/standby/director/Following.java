@@ -2,15 +2,16 @@ package io.millrace.standby.director;
 
 import com.google.common.collect.Maps;
 import io.millrace.api.restore.TakeCutCall;
-import io.millrace.api.standby.CopyProgress;
 import io.millrace.api.standby.DescribePrimaryCall.Primary;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.CopyNote;
-import io.millrace.metadata.MetadataCommand.ConfigChange;
+import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.StateParts;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.standby.CopyMark;
+import io.millrace.metadata.standby.CopyProgress;
 import io.millrace.metadata.standby.StandbyLink;
+import io.millrace.metadata.state.StateChange;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.cluster.ClusterCopy;
 import io.millrace.migration.cluster.ClusterSnapshot;
@@ -222,16 +223,16 @@ final class Following {
         if (timeMs - stored.completeMs() <= completeIntervalMs) {
             return;
         }
-        List<ConfigChange> changes = new ArrayList<>();
+        List<StateChange<?, ?>> changes = new ArrayList<>();
         for (TopicImage topic : Clusters.marked(image, CopyMark::isCopy)) {
-            CopyNote own = CopyNote.completeMs(topic.name());
             boolean isCovered = covered.contains(new TopicPartition(topic.name(), 0));
-            if (isCovered == own.read(image).isPresent()) {
-                changes.add(isCovered ? own.remove() : own.store(Long.toString(stored.completeMs())));
+            if (isCovered == image.state().has(StateParts.COPY_COMPLETE_MS, topic.name())) {
+                changes.add(StateParts.COPY_COMPLETE_MS.change(
+                        topic.name(), isCovered ? Optional.empty() : Optional.of(stored.completeMs())));
             }
         }
         clusters.change(changes);
-        clusters.submit(stored.completeAt(timeMs).store());
+        clusters.submit(StandbyMarks.store(stored.completeAt(timeMs)));
     }
 
     /** Deletes the offsets in these partitions that the primary had, and lacks in the last cut. Until a switch, they stay in case of a mistake. */

@@ -1,9 +1,10 @@
 package io.millrace.standby.director;
 
 import com.google.common.hash.Hashing;
-import io.millrace.api.standby.CopyProgress;
 import io.millrace.api.standby.DescribePrimaryCall.Credential;
 import io.millrace.api.standby.DescribePrimaryCall.Primary;
+import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.standby.CopyProgress;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.cluster.ClusterPolicies;
@@ -63,7 +64,7 @@ final class MetadataFollowing {
             List<Long> digests = policies.map(each ->
                             each.names(primary).map(MetadataFollowing::digest).toList())
                     .orElse(stored.digests());
-            clusters.submit(stored.withMetadata(count, state, digests).store());
+            clusters.submit(StandbyMarks.store(stored.withMetadata(count, state, digests)));
             counted = Optional.empty();
         }
     }
@@ -79,7 +80,7 @@ final class MetadataFollowing {
                                 .toList())
                 .completeAt(Math.max(stored.completeMs(), ofFormerStandby.completeMs()));
         if (!both.equals(stored)) {
-            clusters.submit(both.store());
+            clusters.submit(StandbyMarks.store(both));
         }
     }
 

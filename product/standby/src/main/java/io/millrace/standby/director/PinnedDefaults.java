@@ -2,17 +2,20 @@ package io.millrace.standby.director;
 
 import com.google.common.collect.Maps;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
-import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.StateParts;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.metadata.standby.InheritedKeys;
+import io.millrace.metadata.state.StateChange;
+import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.cluster.TopicDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 
@@ -21,9 +24,6 @@ import org.apache.kafka.common.config.TopicConfig;
  * cluster's defaults then deletes nothing in a copy. After a promotion, the topic inherits those that equal the defaults again.
  */
 final class PinnedDefaults {
-    /** Lists the keys that the primary's topic inherits. Clients neither see nor set it. */
-    private static final String MARK = StandbyMarks.PREFIX + "inherited";
-
     static final List<String> KEYS = List.of(
             TopicConfig.RETENTION_MS_CONFIG,
             TopicConfig.RETENTION_BYTES_CONFIG,
@@ -40,43 +40,42 @@ final class PinnedDefaults {
     }
 
     /** Returns the changes that remember what these topics of the primary inherit. */
-    static List<ConfigChange> marks(ClusterImage image, List<TopicDefinition> topics) {
-        List<ConfigChange> changes = new ArrayList<>();
+    static List<StateChange<?, ?>> marks(ClusterImage image, List<TopicDefinition> topics) {
+        List<StateChange<?, ?>> changes = new ArrayList<>();
         for (TopicDefinition topic : topics) {
-            String keys =
-                    KEYS.stream().filter(key -> !topic.own().containsKey(key)).collect(Collectors.joining(","));
-            ConfigResource resource = resource(topic.name());
-            if (!keys.equals(image.configs(resource).get(MARK))) {
-                changes.add(new ConfigChange(resource, Map.of(MARK, keys), List.of()));
+            var keys = new InheritedKeys(
+                    KEYS.stream().filter(key -> !topic.own().containsKey(key)).toList());
+            if (!image.state().get(StateParts.COPY_INHERITED_KEYS, topic.name()).equals(Optional.of(keys))) {
+                changes.add(StateParts.COPY_INHERITED_KEYS.set(topic.name(), keys));
             }
         }
         return changes;
     }
 
-    /** Returns the changes for a promotion. They leave every effective value as it is, on every broker. The defaults of one that is down are unknown. */
-    static List<ConfigChange> releases(ClusterImage image, EffectiveConfig config, BrokerDefaults running) {
+    /** Returns the commands for a promotion. They leave every effective value as it is, on every broker. The defaults of one that is down are unknown. */
+    static List<ChangeConfigs> releases(ClusterImage image, EffectiveConfig config, BrokerDefaults running) {
         boolean areAllKnown = running.byBroker().size() == image.brokers().size();
         ConfigValues defaults = config.topicValues(image, Map.of());
         List<ConfigChange> changes = new ArrayList<>();
         for (String topic : image.topics().keySet()) {
-            String keys = image.configs(resource(topic)).get(MARK);
-            if (keys != null) {
+            image.state().get(StateParts.COPY_INHERITED_KEYS, topic).ifPresent(keys -> {
                 ConfigValues values = config.topicValues(image, topic);
-                Stream<String> inherited = KEYS.stream()
-                        .filter(List.of(keys.split(",", -1))::contains)
+                List<String> inherited = keys.names().stream()
                         .filter(key -> areAllKnown
                                 && running.agreeOn(key)
-                                && values.find(key).equals(defaults.find(key)));
-                changes.add(new ConfigChange(
-                        resource(topic),
-                        Map.of(),
-                        Stream.concat(Stream.of(MARK), inherited).toList()));
-            }
+                                && values.find(key).equals(defaults.find(key)))
+                        .toList();
+                changes.add(
+                        new ConfigChange(new ConfigResource(ConfigResource.Type.TOPIC, topic), Map.of(), inherited));
+            });
         }
-        return changes;
-    }
-
-    private static ConfigResource resource(String topic) {
-        return new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        return Pieces.of(changes).stream()
+                .map(piece -> new ChangeConfigs(
+                        piece,
+                        piece.stream()
+                                .<StateChange<?, ?>>map(each -> StateParts.COPY_INHERITED_KEYS.remove(
+                                        each.resource().name()))
+                                .toList()))
+                .toList();
     }
 }

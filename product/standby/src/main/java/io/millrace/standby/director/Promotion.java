@@ -134,8 +134,9 @@ record Promotion(Clusters clusters) {
                                             producer.coordinatorEpoch().orElse(0)))
                                     .all()));
                 });
-        clusters.change(PinnedDefaults.releases(
-                image, config, BrokerDefaults.read(clusters.own().admin())));
+        PinnedDefaults.releases(
+                        image, config, BrokerDefaults.read(clusters.own().admin()))
+                .forEach(clusters::submit);
         SavedCut.delete(clusters);
         clusters.submit(new MetadataCommand.ChangeStandby(Optional.of(link), Optional.empty(), List.of()));
         LOG.info("This cluster is promoted, and no longer the standby of {}", link.primaryAddress());

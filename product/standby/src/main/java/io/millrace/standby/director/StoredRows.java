@@ -1,11 +1,11 @@
 package io.millrace.standby.director;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.CopyNote;
-import io.millrace.metadata.MetadataCommand.ConfigChange;
+import io.millrace.metadata.StateParts;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.standby.CopyMark;
-import io.millrace.protocol.operation.RecordJson;
+import io.millrace.metadata.standby.CopyRow;
+import io.millrace.metadata.state.StateChange;
 import io.millrace.protocol.standby.StandbyStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,11 +25,14 @@ final class StoredRows {
     }
 
     private static Optional<StandbyStatus.Topic> read(ClusterImage image, String topic) {
-        return CopyNote.lastRow(topic).read(image).map(json -> RecordJson.read(StandbyStatus.Topic.class, json));
+        return image.state()
+                .get(StateParts.COPY_ROWS, topic)
+                .map(row -> new StandbyStatus.Topic(
+                        row.name(), row.state().word(), row.lag(), row.atRisk(), row.problem(), row.heldBack()));
     }
 
     /** @param heldBack describes the delayed changes of a topic that is copied */
-    static List<ConfigChange> changes(
+    static List<StateChange<?, ?>> changes(
             ClusterImage image, List<StandbyStatus.Topic> stops, UnaryOperator<String> heldBack) {
         Map<String, StandbyStatus.Topic> rows = new HashMap<>();
         for (TopicImage topic : Clusters.marked(image, CopyMark::isReadOnly)) {
@@ -47,15 +50,19 @@ final class StoredRows {
             }
         }
         stops.forEach(row -> rows.put(row.name(), row));
-        List<ConfigChange> changes = new ArrayList<>();
+        List<StateChange<?, ?>> changes = new ArrayList<>();
         for (String name : image.topics().keySet()) {
             Optional<StandbyStatus.Topic> wanted = Optional.ofNullable(rows.get(name));
             if (!wanted.map(StoredRows::essence).equals(read(image, name).map(StoredRows::essence))) {
-                CopyNote note = CopyNote.lastRow(name);
-                changes.add(wanted.map(row -> note.store(RecordJson.write(row))).orElseGet(note::remove));
+                changes.add(StateParts.COPY_ROWS.change(name, wanted.map(StoredRows::toStored)));
             }
         }
         return changes;
+    }
+
+    private static CopyRow toStored(StandbyStatus.Topic row) {
+        return new CopyRow(
+                row.name(), CopyRow.State.ofWord(row.state()), row.lag(), row.atRisk(), row.problem(), row.heldBack());
     }
 
     /** Leaves out the problem, which can have a remaining time. */

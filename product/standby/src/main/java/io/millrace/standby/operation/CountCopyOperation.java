@@ -1,13 +1,13 @@
 package io.millrace.standby.operation;
 
-import io.millrace.api.standby.CopyProgress;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.ElectionSettings;
+import io.millrace.metadata.MetadataCommand.ChangeState;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.StateParts;
 import io.millrace.protocol.operation.OperationType;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,13 +22,11 @@ public record CountCopyOperation(MetadataLog metadata)
         implements Operation<CountCopyOperation.Count, CountCopyOperation.Count> {
     public static final OperationType<Count, Count> TYPE = OperationType.json("CountCopy", Count.class, Count.class);
 
-    private static final String KEY_PREFIX = "millrace.standby.count.";
-
     /** In a request it is the number that the standby knows. A lower one is returned as it is. */
     public record Count(String standbyId, long value) {}
 
     static long count(ClusterImage image, String standbyId) {
-        return Long.parseLong(image.configs(ElectionSettings.ALL_BROKERS).getOrDefault(KEY_PREFIX + standbyId, "0"));
+        return image.state().get(StateParts.COPY_COUNTS, standbyId).orElse(0L);
     }
 
     @Override
@@ -52,7 +50,7 @@ public record CountCopyOperation(MetadataLog metadata)
         long present = count(CommandResults.latestImage(metadata).join(), id);
         return present < request.value()
                 ? CompletableFuture.completedFuture(new Count(id, present))
-                : context.submit(CopyProgress.change(KEY_PREFIX + id, Long.toString(present + 1)))
+                : context.submit(new ChangeState(StateParts.COPY_COUNTS.set(id, present + 1)))
                         .thenApply(_ -> new Count(id, present + 1));
     }
 }

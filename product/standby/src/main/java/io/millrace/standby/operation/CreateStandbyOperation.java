@@ -1,6 +1,5 @@
 package io.millrace.standby.operation;
 
-import io.millrace.api.standby.CopyProgress;
 import io.millrace.api.standby.CreateStandbyCall;
 import io.millrace.api.standby.CreateStandbyCall.Request;
 import io.millrace.api.standby.CreateStandbyCall.Setting;
@@ -15,6 +14,7 @@ import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.standby.CopyMark;
+import io.millrace.metadata.standby.CopyProgress;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.protocol.operation.OperationType;
 import java.util.List;
@@ -60,11 +60,11 @@ public record CreateStandbyOperation(MetadataLog metadata) implements Operation<
                     return new MetadataCommand.MarkChange(topic.id(), mark, mark.as(CopyMark.Role.HELD));
                 })
                 .toList();
-        CopyProgress stored = CopyProgress.of(image, link.primaryId());
+        CopyProgress stored = StandbyMarks.progress(image, link.primaryId());
         boolean isFirst = present.isEmpty() && !link.rewinds();
         CopyProgress progress =
                 (isFirst ? stored.completeAt(metadata.clock().millis()) : stored).withMetadata(0, 0, stored.digests());
-        return context.submit(progress.store())
+        return context.submit(StandbyMarks.store(progress))
                 .thenCompose(_ -> context.submit(new MetadataCommand.ChangeStandby(present, Optional.of(link), held)))
                 .thenApply(_ -> context.changed("cluster", "", "became the standby of " + link.primaryAddress()))
                 .thenApply(_ -> new Settings(link.included(), link.excluded(), link.keepMs()));

@@ -1,6 +1,5 @@
 package io.millrace.standby.operation;
 
-import io.millrace.api.standby.CopyProgress;
 import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.api.standby.DescribePrimaryCall.Credential;
 import io.millrace.api.standby.DescribePrimaryCall.Primary;
@@ -65,14 +64,14 @@ public record DescribePrimaryOperation(MetadataLog metadata)
                 request.withDetails() ? credentials(image) : List.of(),
                 CountCopyOperation.count(image, request.standbyId()),
                 request.withDetails() ? settings(image) : 0,
-                request.withProgress() ? Optional.of(CopyProgress.of(image, request.standbyId())) : Optional.empty());
+                request.withProgress()
+                        ? Optional.of(StandbyMarks.progress(image, request.standbyId()))
+                        : Optional.empty());
     }
 
-    /** Leaves out what brokers store there for themselves. */
     private static long settings(ClusterImage image) {
         return image.configs().entrySet().stream()
                 .flatMap(owner -> owner.getValue().entrySet().stream()
-                        .filter(each -> !each.getKey().startsWith("millrace."))
                         .map(each -> owner.getKey().name() + ' ' + each))
                 .mapToLong(String::hashCode)
                 .sum();

@@ -1,10 +1,10 @@
 package io.millrace.standby.records;
 
-import io.millrace.api.standby.CopyProgress;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.CopyNote;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.StateParts;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.ImportRequests;
@@ -155,10 +155,10 @@ final class CopiedPartition {
 
     /** Repeats the attempt to store the reason. A later change of the primary's settings would hide it. */
     private boolean staysStopped() {
-        CopyNote stored = CopyNote.lastingStop(name());
-        Optional<String> known = stored.read(metadata.image());
+        Optional<String> known = metadata.image().state().get(StateParts.COPY_STOPS, name());
         if (known.isEmpty() && lastingStop.isPresent()) {
-            var _ = metadata.submit(new MetadataCommand.ChangeConfigs(List.of(stored.store(lastingStop.get()))));
+            var _ = metadata.submit(
+                    new MetadataCommand.ChangeState(StateParts.COPY_STOPS.set(name(), lastingStop.get())));
         }
         Optional<String> reason = known.or(() -> lastingStop);
         reason.ifPresent(this::stop);
@@ -167,10 +167,9 @@ final class CopiedPartition {
 
     private long storedCompleteMs() {
         ClusterImage image = metadata.image();
-        return CopyNote.completeMs(name().topic())
-                .read(image)
-                .map(Long::valueOf)
-                .orElseGet(() -> CopyProgress.of(image, primaryId).completeMs());
+        return image.state()
+                .get(StateParts.COPY_COMPLETE_MS, name().topic())
+                .orElseGet(() -> StandbyMarks.progress(image, primaryId).completeMs());
     }
 
     private long ownTombstoneMs() {

@@ -8,7 +8,7 @@ import io.millrace.broker.api.RequestContext;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataLog;
-import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.ReadOnly;
 import io.millrace.metadata.config.KeysWithoutEffect;
 import java.util.List;
 import java.util.Set;
@@ -87,13 +87,13 @@ public record ConfigChanges(
         }
     }
 
-    /** The keys for replicas concern this cluster, so a standby's copy can have its own. */
+    /** The keys for replicas concern this cluster, so a read-only topic can have its own. */
     private ConfigChange plan(ResourceChange change, ClusterImage image) {
         ConfigChange planned = change.planner().plan(image, change.id().toResource());
         if (planned.resource().type() == ConfigResource.Type.TOPIC
                 && !Stream.concat(planned.set().keySet().stream(), planned.remove().stream())
                         .allMatch(key -> key.endsWith(".replicas"))) {
-            StandbyMarks.refusalToChange(image, change.id().name())
+            ReadOnly.topic(image, change.id().name())
                     .filter(_ -> !context.access().isBroker())
                     .ifPresent(reason -> {
                         throw new PolicyViolationException(reason);

@@ -119,7 +119,7 @@ public record DeleteRecordsHandler(Replicas replicas) implements ApiHandler<Dele
         if (error != Errors.NONE) {
             return failed(error);
         }
-        if (partition.copyRole().mark().isReadOnly() != isReadOnly) {
+        if (partition.isReadOnly() != isReadOnly) {
             return failed(Errors.POLICY_VIOLATION);
         }
         Cleanup cleanup = partition.settings().log().cleanup();

@@ -2,7 +2,6 @@ package io.millrace.broker.api.records;
 
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.RequestContext;
-import io.millrace.metadata.standby.CopyMark;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.PartitionLog;
@@ -64,11 +63,9 @@ public record OffsetForLeaderEpochHandler(Replicas replicas) implements ApiHandl
             Errors error = accessError != Errors.NONE ? accessError : Errors.KAFKA_STORAGE_ERROR;
             return result.setErrorCode(error.code());
         }
-        CopyMark.Rewind rewind = partition.copyRole().mark().rewind();
-        OptionalLong promotedAt = rewind.endOf(requested.partition(), requested.leaderEpoch());
-        if (rewind.isPromotion() && requested.leaderEpoch() >= 0 && promotedAt.isPresent()) {
-            // The epoch may be one of the former primary, whose records this log has up to there.
-            return result.setLeaderEpoch(requested.leaderEpoch()).setEndOffset(promotedAt.getAsLong());
+        OptionalLong copiedEnd = partition.endOfCopiedEpoch(requested.leaderEpoch());
+        if (copiedEnd.isPresent()) {
+            return result.setLeaderEpoch(requested.leaderEpoch()).setEndOffset(copiedEnd.getAsLong());
         }
         try {
             log.endOf(requested.leaderEpoch(), partition.leaderEpoch())

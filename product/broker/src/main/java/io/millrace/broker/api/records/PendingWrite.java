@@ -4,6 +4,7 @@ import io.millrace.broker.api.ConnectionClosedException;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.broker.usage.ProduceStages;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ReadOnly;
 import io.millrace.protocol.ProduceAcknowledgement;
 import io.millrace.protocol.ProduceBatches;
 import io.millrace.protocol.ProduceBatches.PartitionBatch;
@@ -92,12 +93,11 @@ abstract sealed class PendingWrite extends CompletableFuture<@Nullable ApiMessag
             fail(result, Errors.INVALID_RECORD, "The partition has no records.");
             return;
         }
-        if (partition.copyRole().mark().isReadOnly()) {
+        if (partition.isReadOnly()) {
             fail(
                     result,
                     Errors.POLICY_VIOLATION,
-                    "The topic " + partition.id().topic()
-                            + " is read-only, because this cluster is a standby. Write to its primary.");
+                    ReadOnly.recordsMessage(partition.id().topic()));
             return;
         }
         validateAndAppend(partition, result, batch, electedNanos);

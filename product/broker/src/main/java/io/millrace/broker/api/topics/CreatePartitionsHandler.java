@@ -11,7 +11,7 @@ import io.millrace.broker.topics.TopicPlan.Refused;
 import io.millrace.broker.topics.TopicPlanner;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
-import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.ReadOnly;
 import io.millrace.metadata.controller.ReplicaPlacement;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -60,7 +60,7 @@ public record CreatePartitionsHandler(MetadataLog metadata, TopicDefaults defaul
                         planner,
                         topic,
                         count,
-                        StandbyMarks.refusalToChange(image, topic.name())
+                        ReadOnly.topic(image, topic.name())
                                 .filter(_ -> !context.access().isBroker())
                                 .or(() -> limitError));
                 results.add(execute(request.validateOnly() ? plan : quota.apply(plan), topic.name(), request));

@@ -113,7 +113,7 @@ public final class RandomState {
         if (part.equals(StateParts.PINNED_PARTITIONS)) {
             return PinnedPartitions.of(BitSet.valueOf(new long[] {random.nextInt(1, 4096)}));
         }
-        return part.valueType().equals(Boolean.class) ? Boolean.TRUE : value(part.valueType());
+        return part.valueType().equals(Boolean.class) ? true : value(part.valueType());
     }
 
     private Object value(Type type) {

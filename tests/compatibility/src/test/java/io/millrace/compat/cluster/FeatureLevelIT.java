@@ -50,7 +50,7 @@ class FeatureLevelIT {
             assertRejected(first, "supports at most level " + OLD);
             StartedBroker third = StartedBroker.launch(
                     "third", Map.of("--join", second.bootstrap(), "millrace.feature.level", "" + OLD));
-            assertRejected(third, "feature levels 0 to " + OLD);
+            assertRejected(third, "feature levels " + OLD + " to " + OLD);
             third.close();
             first.featureLevel(NEW);
             first.startAgain();

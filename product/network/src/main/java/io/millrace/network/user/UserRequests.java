@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends Kafka requests in the name of one user to any broker, which applies the user's ACLs, quotas and audit. Requests to other brokers need a
- * flexible version, and older brokers do not check them, so callers {@link #require} the permission first. Safe for any thread.
+ * flexible version. Safe for any thread.
  */
 public final class UserRequests implements BrokerRequests {
     private static final long NOT_MEASURED = -1;

@@ -60,13 +60,13 @@ public record ConfigChangePlanner(EffectiveConfig effective) {
     public ConfigChange incremental(ClusterImage image, ConfigResource resource, List<Op> ops) {
         requireDistinct(ops);
         DynamicConfigRules rules = rules(image, resource);
-        Map<String, String> before = clientValues(image, resource);
+        Map<String, String> before = image.configs(resource);
         Map<String, String> set = new TreeMap<>();
         List<String> remove = new ArrayList<>();
         for (Op op : ops) {
             if (op.type() != OpType.DELETE) {
                 set.put(op.name(), newValue(op, rules, before));
-            } else if (isClientKey(resource, op.name())) {
+            } else {
                 remove.add(op.name());
             }
         }
@@ -79,27 +79,12 @@ public record ConfigChangePlanner(EffectiveConfig effective) {
         DynamicConfigRules rules = rules(image, resource);
         Map<String, String> set = new TreeMap<>();
         values.forEach((name, value) -> set.put(name, requireValue(name, value)));
-        List<String> remove = clientValues(image, resource).keySet().stream()
+        List<String> remove = image.configs(resource).keySet().stream()
                 .filter(name -> !set.containsKey(name) && !name.equals(TopicConfigs.COPIED_FROM))
                 .sorted()
                 .toList();
         rules.check(set, remove, set);
         return new ConfigChange(resource, set, remove);
-    }
-
-    private static Map<String, String> clientValues(ClusterImage image, ConfigResource resource) {
-        Map<String, String> values = new HashMap<>(image.configs(resource));
-        values.keySet().removeIf(name -> !isClientKey(resource, name));
-        return values;
-    }
-
-    /** Feature levels and marks of the controller are stored with the configuration of a resource. Clients must not change them. */
-    private static boolean isClientKey(ConfigResource resource, String name) {
-        return switch (resource.type()) {
-            case TOPIC -> TopicConfigs.find(name).isPresent();
-            case BROKER -> EffectiveConfig.brokerKey(name).isPresent();
-            default -> true;
-        };
     }
 
     /**

@@ -36,7 +36,17 @@ class StateFieldsTest {
                         "10 String Integer",
                         "11 String Integer",
                         "12 String (List<(int int)>)",
-                        "13 String (String String)");
+                        "13 String (String String)",
+                        "20 () (String Map<String String> Map<String String> List<String> List<String> long boolean"
+                                + " FOLLOWING|SWITCHING|STOPPED|FORCED|PROMOTED)",
+                        "21 () (String long long List<Long> long)",
+                        "22 String Long",
+                        "23 String (WRITABLE|HELD|COPY|STOPPED String int (int List<Long> boolean))",
+                        "24 String (String FOLLOWING|STOPPED|DELETED long long String String)",
+                        "25 String Long",
+                        "26 TopicPartition String",
+                        "27 String (List<Long>)",
+                        "28 String (List<String>)");
     }
 
     private static String layout(Type type) {

@@ -9,6 +9,7 @@ import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.RandomCommands;
+import io.millrace.metadata.StateParts;
 import io.millrace.metadata.command.CommandProcessor;
 import io.millrace.metadata.config.ConfigChangePlanner.Op;
 import io.millrace.metadata.config.keys.BrokerConfigs;
@@ -245,18 +246,22 @@ class ConfigChangePlannerTest {
         assertThat(change).isEqualTo(new ConfigChange(TOPIC, Map.of("segment.ms", "8"), List.of("retention.ms")));
     }
 
-    /** Feature levels are stored with the configuration of all brokers. */
     @Test
     void keepsStoredFeatureLevelsWhenClientsRemoveAllValues() {
-        ConfigChange stored =
-                new ConfigChange(ALL_BROKERS, Map.of("transaction.version", "1", "log.retention.ms", "5"), List.of());
-        ClusterImage image = CommandProcessor.apply(image(Map.of()), new ChangeConfigs(List.of(stored)))
+        var stored = new ChangeConfigs(
+                List.of(new ConfigChange(ALL_BROKERS, Map.of("log.retention.ms", "5"), List.of())),
+                List.of(StateParts.KAFKA_FEATURES.set("transaction.version", 1)));
+        ClusterImage image = CommandProcessor.apply(image(Map.of()), stored).image();
+        ConfigChange all = planner.replaceAll(image, ALL_BROKERS, Map.of());
+        ConfigChange one =
+                planner.incremental(image, ALL_BROKERS, List.of(op("transaction.version", OpType.DELETE, null)));
+
+        ClusterImage after = CommandProcessor.apply(image, new ChangeConfigs(List.of(all, one)))
                 .image();
 
-        assertThat(planner.replaceAll(image, ALL_BROKERS, Map.of()).remove()).containsExactly("log.retention.ms");
-        assertThat(planner.incremental(image, ALL_BROKERS, List.of(op("transaction.version", OpType.DELETE, null)))
-                        .remove())
-                .isEmpty();
+        assertThat(all.remove()).containsExactly("log.retention.ms");
+        assertThat(after.state().get(StateParts.KAFKA_FEATURES, "transaction.version"))
+                .hasValue(1);
     }
 
     @Test

@@ -137,12 +137,6 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <!-- Kafka's OAuthBearerLoginCallbackHandler, which users name in the settings of a client, loads it -->
-      <groupId>org.bitbucket.b_c</groupId>
-      <artifactId>jose4j</artifactId>
-      <scope>runtime</scope>
-    </dependency>
     <!-- Kafka's formats of internal topics, to create test data -->
     <dependency>
       <groupId>org.apache.kafka</groupId>

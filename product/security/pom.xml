@@ -31,13 +31,12 @@
       <artifactId>guava</artifactId>
     </dependency>
     <dependency>
-      <!-- for Kafka's validator of tokens, with which tests compare -->
+      <!-- verifies JSON Web Tokens -->
       <groupId>org.bitbucket.b_c</groupId>
       <artifactId>jose4j</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- the client of OpenID Connect; its nimbus-jose-jwt verifies signatures -->
+      <!-- the client of OpenID Connect -->
       <groupId>com.nimbusds</groupId>
       <artifactId>oauth2-oidc-sdk</artifactId>
     </dependency>

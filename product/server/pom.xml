@@ -138,12 +138,6 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <!-- signs tokens -->
-      <groupId>org.bitbucket.b_c</groupId>
-      <artifactId>jose4j</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>

@@ -38,7 +38,7 @@ class CoverageGuidedTest {
                 "io.millrace.security.sasl.**",
                 KAFKA + "security.scram.internals.**",
                 KAFKA + "security.oauthbearer.internals.OAuthBearerClientInitialResponse",
-                "com.nimbusds.jose.shaded.gson.stream.**");
+                "org.jose4j.json.**");
         new JazzerRun(LoginTarget.class, 15_000, classes).assertNoFinding(LoginTarget.firstInputs());
     }
 }

@@ -1,14 +1,15 @@
 package io.millrace.security.oidc;
 
-import com.nimbusds.jwt.JWT;
-import com.nimbusds.jwt.JWTClaimsSet;
-import com.nimbusds.jwt.SignedJWT;
 import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
-import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.jwt.MalformedClaimException;
+import org.jose4j.jwt.consumer.InvalidJwtException;
+import org.jose4j.jwt.consumer.JwtConsumer;
+import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 
 /**
  * The result of a login or of its renewal.
@@ -28,36 +29,25 @@ public record OidcTokens(String bearer, String refreshToken, long lifetimeMs, St
      */
     static OidcTokens of(OIDCTokens issued, Optional<Instant> answeredAt, String clientId, String earlierRefreshToken)
             throws OidcRefusalException {
-        String bearer = Stream.concat(
-                        Stream.of(issued.getAccessToken().getValue()),
-                        Stream.ofNullable(issued.getIDToken()).map(JWT::serialize))
-                .filter(token -> claims(token)
-                        .filter(claims -> claims.getAudience().contains(clientId)
-                                && claims.getIssueTime() != null
-                                && claims.getExpirationTime() != null)
-                        .isPresent())
+        String accessToken = issued.getAccessToken().getValue();
+        Bearer bearer = Stream.concat(Stream.of(accessToken), Stream.ofNullable(issued.getIDTokenString()))
+                .flatMap(token -> Bearer.of(token, clientId).stream())
                 .findFirst()
                 .orElseThrow(() -> new OidcRefusalException(
                         "no_token",
                         "The identity provider has sent no signed token with the audience " + clientId
                                 + ". Allow the scope openid for that client"));
-        JWTClaimsSet claims = claims(bearer).orElseThrow();
-        long statedSeconds = issued.getAccessToken().getLifetime();
         return new OidcTokens(
-                bearer,
+                bearer.token(),
                 issued.getRefreshToken() == null
                         ? earlierRefreshToken
                         : issued.getRefreshToken().getValue(),
                 lifetimeMs(
-                        claims,
+                        bearer,
                         answeredAt,
-                        statedSeconds,
-                        bearer.equals(issued.getAccessToken().getValue())),
-                Stream.of("preferred_username", "email", "name", "sub")
-                        .flatMap(claim -> Stream.ofNullable(claims.getClaim(claim)))
-                        .findFirst()
-                        .map(Object::toString)
-                        .orElse(""));
+                        issued.getAccessToken().getLifetime(),
+                        bearer.token().equals(accessToken)),
+                bearer.name());
     }
 
     /**
@@ -66,9 +56,9 @@ public record OidcTokens(String bearer, String refreshToken, long lifetimeMs, St
      * @param statedSeconds the lifetime of the access token, or 0. Without a better source, it also limits that of an ID token
      */
     private static long lifetimeMs(
-            JWTClaimsSet claims, Optional<Instant> answeredAt, long statedSeconds, boolean isAccessToken) {
-        Instant issuedAt = claims.getIssueTime().toInstant();
-        Instant end = claims.getExpirationTime().toInstant();
+            Bearer bearer, Optional<Instant> answeredAt, long statedSeconds, boolean isAccessToken) {
+        Instant issuedAt = bearer.issuedAt();
+        Instant end = bearer.end();
         Optional<Instant> start = answeredAt.filter(time -> !time.isBefore(issuedAt) && time.isBefore(end));
         long leftMs = Duration.between(start.orElse(issuedAt), end).toMillis();
         return statedSeconds > 0 && (isAccessToken || start.isEmpty())
@@ -76,12 +66,32 @@ public record OidcTokens(String bearer, String refreshToken, long lifetimeMs, St
                 : leftMs;
     }
 
-    /** Does not verify the token. Empty if it is no signed JSON Web Token. */
-    private static Optional<JWTClaimsSet> claims(String token) {
-        try {
-            return Optional.of(SignedJWT.parse(token).getJWTClaimsSet());
-        } catch (ParseException opaque) {
-            return Optional.empty();
+    private record Bearer(String token, Instant issuedAt, Instant end, String name) {
+        /** Does not verify the token. Empty if it is no signed JSON Web Token for this client, or lacks its times. */
+        static Optional<Bearer> of(String token, String clientId) {
+            JwtConsumer reader = new JwtConsumerBuilder()
+                    .setSkipAllValidators()
+                    .setSkipSignatureVerification()
+                    .build();
+            try {
+                JwtClaims claims = reader.processToClaims(token);
+                if (!claims.getAudience().contains(clientId)
+                        || claims.getIssuedAt() == null
+                        || claims.getExpirationTime() == null) {
+                    return Optional.empty();
+                }
+                return Optional.of(new Bearer(
+                        token,
+                        Instant.ofEpochSecond(claims.getIssuedAt().getValue()),
+                        Instant.ofEpochSecond(claims.getExpirationTime().getValue()),
+                        Stream.of("preferred_username", "email", "name", "sub")
+                                .flatMap(claim -> Stream.ofNullable(claims.getClaimValue(claim)))
+                                .findFirst()
+                                .map(Object::toString)
+                                .orElse("")));
+            } catch (InvalidJwtException | MalformedClaimException opaque) {
+                return Optional.empty();
+            }
         }
     }
 

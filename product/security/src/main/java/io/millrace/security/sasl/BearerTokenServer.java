@@ -40,7 +40,7 @@ final class BearerTokenServer implements SaslMechanismServer {
         }
         if (!tokens.hasUserPrefix() && isOtherLogin.test(identity.user())) {
             throw InvalidTokenException.withAdvice(
-                    "The token has the name " + InvalidTokenException.quote(identity.user())
+                    "The token has the name " + TokenRefusals.quote(identity.user())
                             + ", and would get the permissions of the cluster's own user of that name. Set "
                             + BrokerBearerTokenKeys.USER_PREFIX
                             + "=sso: to keep the names apart, or to an empty value if equal names are the same user",

@@ -9,6 +9,7 @@ import io.millrace.security.oidc.ScopeQuery;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.Key;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jose4j.jwa.AlgorithmConstraints;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.jwt.MalformedClaimException;
+import org.jose4j.jwt.consumer.InvalidJwtException;
+import org.jose4j.jwt.consumer.JwtConsumer;
+import org.jose4j.jwt.consumer.JwtConsumerBuilder;
+import org.jose4j.jwx.JsonWebStructure;
+import org.jose4j.keys.resolvers.JwksVerificationKeyResolver;
+import org.jose4j.lang.UnresolvableKeyException;
 
 /**
  * Verifies the JSON Web Tokens of OAUTHBEARER clients (KIP-768): signature, issuer, audience and times. ACLs, not scopes,
@@ -28,6 +39,13 @@ public final class BearerTokens implements AutoCloseable {
     /** Limits the requests to the identity provider that clients can cause. */
     private static final long PAUSE_MS = 1_000;
 
+    /** Only selects the issuer, which then verifies the token. */
+    private static final JwtConsumer UNVERIFIED = new JwtConsumerBuilder()
+            .setSkipAllValidators()
+            .setDisableRequireSignature()
+            .setSkipSignatureVerification()
+            .build();
+
     private final TokenSettings settings;
     private final TokenNames names;
     private final Issuer main;
@@ -39,7 +57,7 @@ public final class BearerTokens implements AutoCloseable {
      *
      * @param prefix of its users and groups
      */
-    private record Issuer(String prefix, SigningKeys keys, ExpectedClaims expected) {}
+    private record Issuer(String prefix, SigningKeys keys, JwtConsumer consumer) {}
 
     /** @param expiryMs in ms since 1970 */
     record Identity(TokenPrincipal principal, long expiryMs) {
@@ -70,12 +88,23 @@ public final class BearerTokens implements AutoCloseable {
     }
 
     private Issuer issuer(String prefix, String issuer, String keysUrl, long pauseMs) {
-        ConfigValues values = settings.values();
-        var expected = new ExpectedClaims(
-                values.find(BrokerBearerTokenKeys.ISSUER).isPresent() ? spellings(issuer) : List.of(),
-                settings.audiences(),
-                values.intValue(BrokerBearerTokenKeys.CLOCK_SKEW_SECONDS));
-        return new Issuer(prefix, keys(values, issuer, keysUrl, pauseMs), expected);
+        SigningKeys keys = keys(settings.values(), issuer, keysUrl, pauseMs);
+        JwtConsumerBuilder builder = new JwtConsumerBuilder()
+                .setVerificationKeyResolver((token, outer) -> key(keys, token, outer))
+                .setSkipVerificationKeyResolutionOnNone()
+                .setJwsAlgorithmConstraints(AlgorithmConstraints.DISALLOW_NONE)
+                .setRequireExpirationTime()
+                .setRequireIssuedAt()
+                .setAllowedClockSkewInSeconds(settings.values().intValue(BrokerBearerTokenKeys.CLOCK_SKEW_SECONDS));
+        if (settings.audiences().isEmpty()) {
+            builder.setSkipDefaultAudienceValidation();
+        } else {
+            builder.setExpectedAudience(false, settings.audiences().toArray(String[]::new)); // see requireAudience
+        }
+        if (settings.values().find(BrokerBearerTokenKeys.ISSUER).isPresent()) {
+            builder.setExpectedIssuers(true, spellings(issuer).toArray(String[]::new));
+        }
+        return new Issuer(prefix, keys, builder.build());
     }
 
     private static SigningKeys keys(ConfigValues values, String issuer, String url, long pauseMs) {
@@ -96,10 +125,23 @@ public final class BearerTokens implements AutoCloseable {
                         pauseMs));
     }
 
-    /** The main issuer refuses the tokens of unknown issuers. */
-    private Issuer issuerOf(SignedToken token) {
-        Object named = token.claims().get("iss");
-        return others.getOrDefault(GOOGLE.equals(named) ? "https://" + GOOGLE : named, main);
+    /** Selects by id, type and algorithm, so a public key is never used as a secret one. If several fit, the signature decides. */
+    private static Key key(SigningKeys keys, JsonWebSignature token, List<JsonWebStructure> outer)
+            throws UnresolvableKeyException {
+        JwksVerificationKeyResolver resolver = new JwksVerificationKeyResolver(keys.current());
+        resolver.setDisambiguateWithVerifySignature(true);
+        return resolver.resolveKey(token, outer);
+    }
+
+    /** The main issuer refuses what is malformed or of an unknown issuer. */
+    private Issuer issuerOf(String token) {
+        try {
+            String named =
+                    others.isEmpty() ? "" : UNVERIFIED.processToClaims(token).getIssuer();
+            return others.getOrDefault(GOOGLE.equals(named) ? "https://" + GOOGLE : named, main);
+        } catch (InvalidJwtException | MalformedClaimException _) {
+            return main;
+        }
     }
 
     /** Verifies a token with the keys that are known now. */
@@ -109,17 +151,23 @@ public final class BearerTokens implements AutoCloseable {
                     "'millrace login' has asked for them",
                     ScopeQuery.answer(settings.issuer(), settings.values().list(BrokerBearerTokenKeys.OIDC_SCOPES)));
         }
-        SignedToken signed = SignedToken.parse(token);
-        Issuer issuer = issuerOf(signed);
-        signed.verifySignature(issuer.keys().current());
-        long expiryMs = issuer.expected().check(signed.claims(), System.currentTimeMillis());
-        requireAudience(signed.claims());
-        return new Identity(names.principal(issuer.prefix(), signed.claims()), expiryMs);
+        Issuer issuer = issuerOf(token);
+        try {
+            JwtClaims claims = issuer.consumer().processToClaims(token);
+            requireAudience(claims);
+            return new Identity(
+                    names.principal(issuer.prefix(), claims.getClaimsMap()),
+                    claims.getExpirationTime().getValueInMillis());
+        } catch (InvalidJwtException e) {
+            throw TokenRefusals.of(e);
+        } catch (MalformedClaimException _) {
+            throw TokenRefusals.malformed();
+        }
     }
 
     /** A scope can stand in for a missing audience, but never for another one. */
-    private void requireAudience(Map<String, Object> claims) throws InvalidTokenException {
-        if (claims.get("aud") != null || settings.audiences().isEmpty()) {
+    private void requireAudience(JwtClaims claims) throws InvalidTokenException {
+        if (claims.hasAudience() || settings.audiences().isEmpty()) {
             return;
         }
         String scope = settings.audienceScope();
@@ -128,7 +176,7 @@ public final class BearerTokens implements AutoCloseable {
                     + ". If the identity provider cannot add one, set " + BrokerBearerTokenKeys.AUDIENCE_SCOPE);
         }
         if (!scope.isEmpty()
-                && !(claims.get("scope") instanceof String scopes
+                && !(claims.getClaimValue("scope") instanceof String scopes
                         && List.of(scopes.split(" ", -1)).contains(scope))) {
             throw new InvalidTokenException("The token has neither an audience nor the scope " + scope + " of "
                     + BrokerBearerTokenKeys.AUDIENCE_SCOPE + ". Let the client ask for that scope");
@@ -146,8 +194,8 @@ public final class BearerTokens implements AutoCloseable {
     }
 
     /** Reads those of the token's issuer. See {@link SigningKeys#readAgain}. */
-    CompletableFuture<Boolean> readKeysAgain(String token) throws InvalidTokenException {
-        return issuerOf(SignedToken.parse(token)).keys().readAgain();
+    CompletableFuture<Boolean> readKeysAgain(String token) {
+        return issuerOf(token).keys().readAgain();
     }
 
     /** One for each issuer. It may wait for a disk. */

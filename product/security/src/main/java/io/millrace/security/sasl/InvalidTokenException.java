@@ -1,12 +1,10 @@
 package io.millrace.security.sasl;
 
 import javax.security.sasl.SaslException;
-import org.jspecify.annotations.Nullable;
 
 /** The reason for refusing an OAUTHBEARER login. Its message is one line for the broker's log, and cannot be used as a token. */
 final class InvalidTokenException extends SaslException {
     private static final long serialVersionUID = 1;
-    private static final int VALUE_CHARS_MAX = 100;
 
     /** Tells whether newer keys could make the token valid. */
     enum Problem {
@@ -36,21 +34,6 @@ final class InvalidTokenException extends SaslException {
 
     InvalidTokenException(String message) {
         this(Problem.CONTENT, message);
-    }
-
-    static InvalidTokenException malformed() {
-        return new InvalidTokenException(
-                "The token has a malformed header field or claim, or its times contradict each other");
-    }
-
-    /** The client chooses the value, so it is shortened and cannot begin a new line. */
-    static String quote(@Nullable Object value) {
-        if (value == null) {
-            return "(none)";
-        }
-        String text = value.toString();
-        String shortened = text.length() > VALUE_CHARS_MAX ? text.substring(0, VALUE_CHARS_MAX) + "..." : text;
-        return '\'' + shortened.replaceAll("\\P{Print}", "?") + '\'';
     }
 
     /** Empty if the client may not know the reason. */

@@ -1,20 +1,18 @@
 package io.millrace.security.sasl;
 
 import com.google.common.base.Strings;
-import com.nimbusds.jose.jwk.AsymmetricJWK;
-import com.nimbusds.jose.jwk.JWK;
-import com.nimbusds.jose.util.DefaultResourceRetriever;
 import io.millrace.metadata.config.UrlSecrets;
 import io.millrace.security.oidc.ProviderTrust;
 import io.millrace.system.Backoff;
-import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.net.URI;
-import java.net.URL;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jose4j.http.Get;
+import org.jose4j.jwk.JsonWebKey;
+import org.jose4j.jwk.PublicJsonWebKey;
+import org.jose4j.jwk.Use;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +28,6 @@ final class ProviderKeys implements SigningKeys {
     private static final int WAIT_MS_MAX = 8_000;
 
     private static final int HTTP_TIMEOUT_MS = 20_000;
-    private static final int RESPONSE_BYTES_MAX = 512 << 10;
 
     /**
      * Times between the end of one request and the start of the next.
@@ -51,7 +48,7 @@ final class ProviderKeys implements SigningKeys {
     private final ProviderTrust trust;
     private final Timing timing;
     private final Thread reader;
-    private volatile List<JWK> keys = List.of();
+    private volatile List<JsonWebKey> keys = List.of();
     /** The result of the request that starts next. Guarded by this object, as the field below. */
     private CompletableFuture<Boolean> nextRead = new CompletableFuture<>();
 
@@ -81,7 +78,7 @@ final class ProviderKeys implements SigningKeys {
     }
 
     @Override
-    public List<JWK> current() {
+    public List<JsonWebKey> current() {
         return keys;
     }
 
@@ -138,7 +135,7 @@ final class ProviderKeys implements SigningKeys {
         try {
             // Whoever can read a published secret key could sign tokens with it.
             keys = SigningKeys.parse(download()).stream()
-                    .filter(key -> key instanceof AsymmetricJWK)
+                    .filter(key -> key instanceof PublicJsonWebKey && !Use.ENCRYPTION.equals(key.getUse()))
                     .toList();
             if (!Strings.isNullOrEmpty(lastProblem)) {
                 LOG.info("Read the keys of the identity provider from {}", UrlSecrets.hide(source));
@@ -161,15 +158,12 @@ final class ProviderKeys implements SigningKeys {
     }
 
     private String download() throws IOException {
-        URL url = URI.create(location.url()).toURL();
-        try {
-            return new DefaultResourceRetriever(
-                            HTTP_TIMEOUT_MS, HTTP_TIMEOUT_MS, RESPONSE_BYTES_MAX, true, trust.sockets())
-                    .retrieveResource(url)
-                    .getContent();
-        } catch (FileNotFoundException e) {
-            throw new IOException(url + " is not found", e);
-        }
+        Get get = new Get();
+        get.setRetries(0);
+        get.setSslSocketFactory(trust.sockets());
+        get.setConnectTimeout(HTTP_TIMEOUT_MS);
+        get.setReadTimeout(HTTP_TIMEOUT_MS);
+        return get.get(location.url()).getBody();
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.millrace.security.sasl;
 
-import com.nimbusds.jose.jwk.JWK;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jose4j.jwk.JsonWebKey;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,7 +16,7 @@ final class SigningKeyFile implements SigningKeys {
 
     private final Path file;
     private @Nullable String parsed;
-    private List<JWK> keys = List.of();
+    private List<JsonWebKey> keys = List.of();
     private String lastProblem = "";
 
     SigningKeyFile(Path file) {
@@ -25,7 +25,7 @@ final class SigningKeyFile implements SigningKeys {
     }
 
     @Override
-    public synchronized List<JWK> current() {
+    public synchronized List<JsonWebKey> current() {
         var _ = read();
         return keys;
     }

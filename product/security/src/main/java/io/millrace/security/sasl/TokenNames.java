@@ -17,7 +17,7 @@ record TokenNames(TokenSettings settings, TokenClaims reader) {
         TokenPrincipal principal = reader.principal(issuerPrefix + user(claims), issuerPrefix, claims);
         if (!reader.hasGroups(claims) && needsGroups(claims)) {
             throw InvalidTokenException.withAdvice(
-                    "The token of " + InvalidTokenException.quote(principal.getName()) + " lacks the claim "
+                    "The token of " + TokenRefusals.quote(principal.getName()) + " lacks the claim "
                             + reader.groupsPath()
                             + ", which " + BrokerBearerTokenKeys.GROUPS_REQUIRED
                             + " demands. The user is in no group, or the"
@@ -89,8 +89,8 @@ record TokenNames(TokenSettings settings, TokenClaims reader) {
 
     private static void requireOtherStart(String name, String prefix, String key) throws InvalidTokenException {
         if (name.startsWith(prefix)) {
-            throw new InvalidTokenException("The token has the name " + InvalidTokenException.quote(name) + ", but "
-                    + key + " reserves those that begin with '" + prefix + "'. Rename it at the identity provider");
+            throw new InvalidTokenException("The token has the name " + TokenRefusals.quote(name) + ", but " + key
+                    + " reserves those that begin with '" + prefix + "'. Rename it at the identity provider");
         }
     }
 }

@@ -125,8 +125,7 @@ class KeyRotationTest {
         assertThat(logIn(tokens, first).get()).isEqualTo("ann");
         assertThat(requests).hasValue(1);
 
-        tokens.readKeysAgain(TokenIssuer.token(second, "ES256", claims()))
-                .complete(false); // as the end of the waiting time does
+        tokens.readKeysAgain("").complete(false); // as the end of the waiting time does
         waiting.forEach(login -> assertThatThrownBy(login::get).hasCauseInstanceOf(NetworkException.class));
     }
 

@@ -24,6 +24,7 @@
     <module>product/metadata</module>
     <module>product/quorum</module>
     <module>product/api</module>
+    <module>product/client</module>
     <module>product/remote</module>
     <module>product/replication</module>
     <module>product/coordinator</module>
@@ -147,6 +148,11 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -81,5 +81,10 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-admin</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

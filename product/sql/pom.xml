@@ -28,7 +28,7 @@
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-migration</artifactId>
+      <artifactId>millrace-client</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>

@@ -30,6 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the rules of ARCHITECTURE.md: which modules may use which, and the names of classes. */
@@ -45,6 +46,7 @@ class LayersTest {
             entry("storage", List.of("protocol")),
             entry("metadata", List.of("protocol")),
             entry("api", List.of("metadata")),
+            entry("client", List.of("api")),
             entry("quorum", List.of("metadata")),
             entry("remote", List.of("storage", "metadata")),
             entry("replication", List.of("remote")),
@@ -52,21 +54,21 @@ class LayersTest {
             entry("security", List.of("metadata")),
             entry("broker", List.of("replication", "coordinator", "security", "quorum", "api")),
             entry("queues", List.of("broker")),
-            entry("restore", List.of("queues")),
+            entry("restore", List.of("broker")),
             entry("teams", List.of("broker")),
-            entry("insight", List.of("restore")),
-            entry("admin", List.of("insight")),
+            entry("insight", List.of("queues")),
+            entry("admin", List.of("broker")),
             entry("network", List.of("broker")),
             entry("http", List.of("security")),
             entry("formats", List.of()),
-            entry("monitoring", List.of("network", "http", "admin")),
+            entry("monitoring", List.of("network", "http", "admin", "insight")),
             entry("registry", List.of("broker", "http", "formats")),
-            entry("console", List.of("network", "http", "formats", "admin")),
+            entry("console", List.of("network", "http", "formats", "insight")),
             entry("rest", List.of("network", "http", "formats", "insight")),
-            entry("server", List.of("console", "rest", "registry", "monitoring", "standby", "teams")),
-            entry("standby", List.of("restore", "migration")),
-            entry("migration", List.of("api", "remote", "formats")),
-            entry("sql", List.of("migration")),
+            entry("server", List.of("console", "rest", "registry", "monitoring", "standby", "teams", "restore")),
+            entry("standby", List.of("broker", "migration")),
+            entry("migration", List.of("client", "remote", "formats")),
+            entry("sql", List.of("client", "formats")),
             entry("connect", List.of("monitoring", "migration")),
             entry("cli", List.of("server", "migration", "sql", "connect")));
 
@@ -105,6 +107,39 @@ class LayersTest {
                 .resideInAnyPackage(others)
                 .because(module + " may use only " + allowed)
                 .allowEmptyShould(true)
+                .check(CLASSES);
+    }
+
+    /** A feature enters the core only through the interfaces that {@code server} wires. The other users show it or call it. */
+    @ParameterizedTest
+    @CsvSource({
+        "admin, monitoring",
+        "restore, server",
+        "teams, server",
+        "standby, cli",
+        "queues, insight monitoring rest"
+    })
+    void featureIsUsedOnlyByTheWiringAndByItsViews(String feature, String views) {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(Stream.of((feature + " server " + views).split(" ", -1))
+                        .map(LayersTest::packages)
+                        .toArray(String[]::new))
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(packages(feature))
+                .check(CLASSES);
+    }
+
+    @Test
+    void commandsUseNoClassOfTheBroker() {
+        noClasses()
+                .that()
+                .resideInAPackage(packages("cli"))
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(packages("broker"))
+                .because("the requests and responses of operations are in api")
                 .check(CLASSES);
     }
 
@@ -194,13 +229,10 @@ class LayersTest {
                 "metadata\\.team\\.TeamLimits",
                 "broker\\.api\\.RequestStats",
                 "insight\\.verdict\\..*",
-                "queues\\.requests\\.GroupRedrive.*",
                 "metadata\\.move\\.(MovePlan|MoveRequest).*",
-                "admin\\.(Move|CancelMoves|DescribeMoves)Operation.*",
                 "security\\.(sasl\\.Passwords|acl\\.(SubjectAcls|Principals|AclPatterns|InvisibleCharacters))",
-                "insight\\.activity\\.(PartitionStates|ActivityRows\\$.*|ActivityQuery.*|ActivityReport|DamageRow|RackRow)",
-                "insight\\.lag\\.(StartPoint.*|LeaderLogs\\$Range|ConsumerLag\\$PartitionLag|LagTotal|GroupPosition|OffsetWriter.*)",
-                "insight\\.tiering\\.(TieredRow|TieredTotals)");
+                "insight\\.activity\\.PartitionStates",
+                "insight\\.lag\\.(StartPoint.*|LeaderLogs\\$Range|ConsumerLag\\$PartitionLag|LagTotal|GroupPosition|OffsetWriter.*)");
 
         noClasses()
                 .that(resideInAnyPackage("io.millrace.console.*..")
@@ -241,6 +273,7 @@ class LayersTest {
                 .that()
                 .resideOutsideOfPackages(
                         packages("cli"),
+                        packages("client"),
                         packages("migration"),
                         packages("standby"),
                         packages("sql"),

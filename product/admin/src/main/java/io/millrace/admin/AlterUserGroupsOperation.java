@@ -1,5 +1,7 @@
 package io.millrace.admin;
 
+import io.millrace.api.admin.UserGroupsReport;
+import io.millrace.api.admin.UserGroupsReport.Change;
 import io.millrace.broker.api.ChangeSubmitter;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
@@ -7,8 +9,6 @@ import io.millrace.broker.operation.Permission;
 import io.millrace.metadata.MetadataCommand.AlterUserGroups;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.OperationType.Empty;
-import io.millrace.protocol.operation.UserGroupsReport;
-import io.millrace.protocol.operation.UserGroupsReport.Change;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

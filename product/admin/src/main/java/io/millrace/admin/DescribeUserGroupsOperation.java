@@ -1,5 +1,6 @@
 package io.millrace.admin;
 
+import io.millrace.api.admin.UserGroupsReport;
 import io.millrace.broker.access.Administrators;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.operation.Operation;
@@ -11,7 +12,6 @@ import io.millrace.metadata.access.UserGroups;
 import io.millrace.metadata.command.UserGroupCommands;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.OperationType.Empty;
-import io.millrace.protocol.operation.UserGroupsReport;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;

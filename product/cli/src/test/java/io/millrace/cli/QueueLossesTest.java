@@ -10,7 +10,7 @@ import io.millrace.api.queues.ListDeadLettersCall.Letter;
 import io.millrace.api.queues.RedriveCall;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.migration.records.ClusterAdmin;
+import io.millrace.client.ClusterAdmin;
 import io.millrace.server.BrokerServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.admin.GiveUpCall;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.migration.records.ClusterAdmin;
+import io.millrace.client.ClusterAdmin;
 import io.millrace.server.BrokerServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -2,6 +2,7 @@ package io.millrace.connect;
 
 import io.millrace.api.connector.ConnectorComparison;
 import io.millrace.api.connector.WorkerCall;
+import io.millrace.client.ClusterAdmin;
 import io.millrace.connect.converter.WorkerRegistry;
 import io.millrace.connect.guard.AccessFilter;
 import io.millrace.connect.guard.ClusterLogins;
@@ -26,7 +27,6 @@ import io.millrace.connect.supervision.SourceMonitor;
 import io.millrace.connect.supervision.Supervisor;
 import io.millrace.http.ProxySettings;
 import io.millrace.http.RequestGuard;
-import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.migration.records.ClusterRegistry;
 import java.net.InetAddress;
 import java.net.URI;

@@ -3,8 +3,9 @@ package io.millrace.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.millrace.api.admin.UserGroupsReport;
+import io.millrace.client.Pieces;
 import io.millrace.metadata.access.UserGroups;
-import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.backup.BackupRun;
 import io.millrace.migration.backup.RestoreRun;
 import io.millrace.migration.cluster.ClusterPolicies;
@@ -14,7 +15,6 @@ import io.millrace.migration.cluster.TopicSelection;
 import io.millrace.migration.cluster.TransferReport;
 import io.millrace.migration.cluster.TransferWarnings;
 import io.millrace.migration.live.MigrationRun;
-import io.millrace.protocol.operation.UserGroupsReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.millrace.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.migration.admin.AdminResponses;
+import io.millrace.client.AdminResponses;
 import io.millrace.migration.cluster.CopySettings;
 import io.millrace.migration.cluster.TopicSelection;
 import io.millrace.migration.cluster.TransferReport;

@@ -1,6 +1,7 @@
 package io.millrace.restore;
 
 import io.millrace.broker.api.CommandResults;
+import io.millrace.broker.api.LatestOffsets;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
@@ -13,7 +14,6 @@ import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.command.CommandProcessor;
 import io.millrace.metadata.remote.RestoreOrigin;
 import io.millrace.protocol.operation.OperationType;
-import io.millrace.queues.share.LatestOffsets;
 import io.millrace.remote.restore.RestoreCall;
 import java.util.List;
 import java.util.Optional;

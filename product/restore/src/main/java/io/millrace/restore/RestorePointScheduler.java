@@ -11,6 +11,7 @@ import io.millrace.protocol.BrokerRequests;
 import io.millrace.protocol.OperationTransport;
 import io.millrace.remote.history.SecondCluster;
 import io.millrace.remote.history.UnknownHistory;
+import io.millrace.remote.restore.RestorePointStatus;
 import io.millrace.remote.store.ObjectStore;
 import io.millrace.system.Backoff;
 import java.io.IOException;

@@ -46,7 +46,7 @@ import io.millrace.network.NetworkServer;
 import io.millrace.network.peer.BrokerConnections;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.protocol.state.StateKind;
-import io.millrace.queues.requests.UnfinishedJobs;
+import io.millrace.queues.retention.UnfinishedJobs;
 import io.millrace.quorum.local.LogDirIds;
 import io.millrace.quorum.local.LogDirOwners;
 import io.millrace.quorum.ratis.UpgradableMetadataLog;

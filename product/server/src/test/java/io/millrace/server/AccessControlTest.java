@@ -14,7 +14,7 @@ import io.millrace.api.admin.MaintenanceCall;
 import io.millrace.api.admin.UndeleteCall;
 import io.millrace.api.report.ReportCall;
 import io.millrace.broker.cluster.join.PeerConnections;
-import io.millrace.migration.records.ClusterAdmin;
+import io.millrace.client.ClusterAdmin;
 import io.millrace.protocol.operation.OperationCall;
 import io.millrace.protocol.operation.RecordJson;
 import java.io.DataOutputStream;

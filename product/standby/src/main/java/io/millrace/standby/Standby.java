@@ -1,5 +1,6 @@
 package io.millrace.standby;
 
+import io.millrace.api.standby.StandbyStatus;
 import io.millrace.broker.operation.Operation;
 import io.millrace.coordinator.share.ShareStateStore;
 import io.millrace.metadata.ClusterImage;
@@ -10,7 +11,6 @@ import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.protocol.operation.OperationClient;
-import io.millrace.protocol.standby.StandbyStatus;
 import io.millrace.replication.Replicas;
 import io.millrace.standby.director.CopyChanges;
 import io.millrace.standby.director.Director;

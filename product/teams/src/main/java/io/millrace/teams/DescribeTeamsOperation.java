@@ -1,5 +1,6 @@
 package io.millrace.teams;
 
+import io.millrace.api.teams.TeamsReport;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
@@ -7,7 +8,6 @@ import io.millrace.broker.operation.Place;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.team.TeamLimits;
 import io.millrace.protocol.operation.OperationType;
-import io.millrace.protocol.operation.TeamsReport;
 import io.millrace.security.acl.ClientAccess;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.millrace.teams;
 
+import io.millrace.api.teams.TeamsReport;
 import io.millrace.broker.api.records.StorageLimit;
 import io.millrace.broker.memory.BrokerMemory;
 import io.millrace.coordinator.TeamShares;
@@ -8,7 +9,6 @@ import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.team.TeamLimits;
 import io.millrace.protocol.operation.OperationClient;
-import io.millrace.protocol.operation.TeamsReport;
 import io.millrace.protocol.state.StateKind;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -3,7 +3,6 @@ package io.millrace.api.queues;
 import io.millrace.api.queues.ListDeadLettersCall.Letters;
 import io.millrace.api.queues.ListDeadLettersCall.Page;
 import io.millrace.protocol.operation.OperationClient;
-import io.millrace.protocol.operation.RedriveCounts;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

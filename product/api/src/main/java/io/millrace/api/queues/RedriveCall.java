@@ -3,7 +3,6 @@ package io.millrace.api.queues;
 import io.millrace.api.queues.ListDeadLettersCall.Letter;
 import io.millrace.api.queues.ListDeadLettersCall.Source;
 import io.millrace.protocol.operation.OperationType;
-import io.millrace.protocol.operation.RedriveCounts;
 import java.util.List;
 
 /** Makes the records that dead letters name available to their share group again. */

@@ -1,5 +1,6 @@
 package io.millrace.broker.changes;
 
+import io.millrace.api.admin.GroupReset;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.api.groups.OffsetCommitHandler;
 import io.millrace.broker.groups.CoordinatorLookup;
@@ -10,7 +11,6 @@ import io.millrace.broker.operation.Place;
 import io.millrace.coordinator.group.GroupCoordinator;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.PartitionImage;
-import io.millrace.protocol.operation.GroupReset;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.OperationType.Empty;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.millrace.cli.acl;
 
+import io.millrace.api.admin.UserGroupsReport;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
@@ -7,7 +8,6 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.metadata.access.UserGroups;
-import io.millrace.protocol.operation.UserGroupsReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

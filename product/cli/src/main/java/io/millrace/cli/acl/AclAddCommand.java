@@ -2,7 +2,7 @@ package io.millrace.cli.acl;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.migration.admin.SuperUsers;
+import io.millrace.client.SuperUsers;
 import io.millrace.security.acl.AclPatterns;
 import java.util.List;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package io.millrace.cli.acl;
 
+import io.millrace.api.admin.UserGroupsReport;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
+import io.millrace.client.SuperUsers;
 import io.millrace.metadata.access.UserGroups;
-import io.millrace.migration.admin.SuperUsers;
 import io.millrace.protocol.TokenPrincipal;
-import io.millrace.protocol.operation.UserGroupsReport;
 import io.millrace.security.acl.AclDecision;
 import io.millrace.security.acl.Authorizer;
 import io.millrace.security.acl.ClientAccess;

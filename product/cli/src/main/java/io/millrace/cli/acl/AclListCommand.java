@@ -1,8 +1,8 @@
 package io.millrace.cli.acl;
 
+import io.millrace.api.admin.UserGroupsReport;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.metadata.access.UserGroups;
-import io.millrace.protocol.operation.UserGroupsReport;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;

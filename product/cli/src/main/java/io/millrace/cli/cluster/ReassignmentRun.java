@@ -3,10 +3,10 @@ package io.millrace.cli.cluster;
 import static io.millrace.cli.command.AdminCommand.await;
 
 import io.millrace.api.admin.ReassignCall;
+import io.millrace.client.ClusterAdmin;
 import io.millrace.metadata.balance.ReplicaMove;
 import io.millrace.metadata.move.MoveRequest.Progress;
 import io.millrace.metadata.move.MoveRequest.State;
-import io.millrace.migration.records.ClusterAdmin;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

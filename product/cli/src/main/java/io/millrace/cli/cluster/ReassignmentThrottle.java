@@ -4,10 +4,10 @@ import static io.millrace.cli.command.AdminCommand.allTopicNames;
 import static io.millrace.cli.command.AdminCommand.await;
 
 import com.google.common.collect.Maps;
+import io.millrace.client.ResourceReader;
+import io.millrace.client.ResourceWriter;
 import io.millrace.metadata.balance.ReplicaMove;
 import io.millrace.metadata.move.MovePlan;
-import io.millrace.migration.admin.ResourceReader;
-import io.millrace.migration.admin.ResourceWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;

@@ -1,10 +1,10 @@
 package io.millrace.cli.command;
 
+import io.millrace.api.admin.UserGroupsReport;
+import io.millrace.client.AdminResponses;
+import io.millrace.client.ClusterAdmin;
 import io.millrace.metadata.config.KeysWithoutEffect;
-import io.millrace.migration.admin.AdminResponses;
-import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.protocol.operation.OperationClient;
-import io.millrace.protocol.operation.UserGroupsReport;
 import io.millrace.security.acl.Principals;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.millrace.cli.command;
 
+import io.millrace.client.ClusterAdmin;
 import io.millrace.metadata.config.keys.BrokerBearerTokenKeys;
-import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.server.logging.ConsoleLogging;
 import java.nio.file.Path;
 import java.time.Duration;

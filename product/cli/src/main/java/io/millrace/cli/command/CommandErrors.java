@@ -1,7 +1,7 @@
 package io.millrace.cli.command;
 
+import io.millrace.client.AdminResponses;
 import io.millrace.migration.MigrationException;
-import io.millrace.migration.admin.AdminResponses;
 import io.millrace.migration.schemas.RegistryUnavailableException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;

@@ -1,6 +1,6 @@
 package io.millrace.cli.config;
 
-import io.millrace.migration.admin.ResourceWriter;
+import io.millrace.client.ResourceWriter;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;

@@ -2,8 +2,8 @@ package io.millrace.cli.config;
 
 import io.millrace.cli.topic.ConfigEdits;
 import io.millrace.cli.topic.SettingUnits;
+import io.millrace.client.ResourceWriter;
 import io.millrace.metadata.config.keys.BrokerAclKeys;
-import io.millrace.migration.admin.ResourceWriter;
 import io.millrace.security.acl.Principals;
 import java.util.LinkedHashMap;
 import java.util.List;

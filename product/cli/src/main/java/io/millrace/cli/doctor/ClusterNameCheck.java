@@ -4,8 +4,8 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toList;
 
+import io.millrace.client.ClusterName;
 import io.millrace.insight.verdict.Diagnosis;
-import io.millrace.migration.admin.ClusterName;
 import io.millrace.system.Amounts;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.millrace.cli.doctor;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
+import io.millrace.client.OffsetReader;
+import io.millrace.client.Pieces;
 import io.millrace.insight.verdict.ClusterFacts;
 import io.millrace.insight.verdict.ClusterFacts.PartitionFacts;
 import io.millrace.insight.verdict.Diagnosis;
-import io.millrace.migration.admin.OffsetReader;
-import io.millrace.migration.admin.Pieces;
 import io.millrace.protocol.RecordImport;
 import java.util.Collections;
 import java.util.Comparator;

@@ -4,9 +4,9 @@ import static io.millrace.cli.command.AdminCommand.await;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
+import io.millrace.client.OffsetReader;
 import io.millrace.insight.verdict.GroupFacts;
 import io.millrace.insight.verdict.GroupFacts.GroupMember;
-import io.millrace.migration.admin.OffsetReader;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

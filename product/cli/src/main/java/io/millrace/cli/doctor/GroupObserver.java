@@ -2,6 +2,8 @@ package io.millrace.cli.doctor;
 
 import static io.millrace.cli.command.AdminCommand.describePartitions;
 
+import io.millrace.api.queues.ShareCounts;
+import io.millrace.api.queues.ShareWaits;
 import io.millrace.api.report.ActivityRows.LagRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.report.LogOffsets;
@@ -9,8 +11,6 @@ import io.millrace.cli.report.ReportedLag;
 import io.millrace.insight.lag.LeaderLogs.Range;
 import io.millrace.insight.verdict.GroupChecks;
 import io.millrace.insight.verdict.GroupFacts.Progress;
-import io.millrace.protocol.operation.ShareCounts;
-import io.millrace.protocol.operation.ShareWaits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

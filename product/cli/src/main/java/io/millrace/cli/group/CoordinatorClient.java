@@ -2,9 +2,9 @@ package io.millrace.cli.group;
 
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.MetadataProbe;
+import io.millrace.client.ClusterAdmin;
+import io.millrace.client.RequestRetries;
 import io.millrace.insight.lag.OffsetWriter;
-import io.millrace.migration.admin.RequestRetries;
-import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.protocol.operation.OperationClient;
 import java.io.IOException;
 import java.time.Duration;

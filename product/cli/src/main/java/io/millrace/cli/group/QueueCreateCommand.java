@@ -1,5 +1,6 @@
 package io.millrace.cli.group;
 
+import io.millrace.api.queues.DeadLetterReport;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Quantities;
@@ -7,15 +8,14 @@ import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.quota.PrefixLimits;
 import io.millrace.cli.report.AdminFacts;
+import io.millrace.client.ResourceReader;
+import io.millrace.client.ResourceWriter;
 import io.millrace.insight.verdict.QueueRetention;
 import io.millrace.insight.verdict.QueueRetention.TopicLimits;
 import io.millrace.metadata.config.keys.BrokerShareGroupKeys;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.metadata.config.keys.GroupConfigs.Queues;
 import io.millrace.metadata.team.TeamLimits;
-import io.millrace.migration.admin.ResourceReader;
-import io.millrace.migration.admin.ResourceWriter;
-import io.millrace.protocol.operation.DeadLetterReport;
 import io.millrace.system.UntrustedText;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.millrace.cli.group;
 
 import io.millrace.api.queues.GroupRedrive;
+import io.millrace.api.queues.RedriveCounts;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.record.PointOption;
 import io.millrace.insight.lag.StartPoint;
-import io.millrace.protocol.operation.RedriveCounts;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;

@@ -2,12 +2,12 @@ package io.millrace.cli.group;
 
 import io.millrace.api.queues.StartQueueCall;
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.client.OffsetReader;
+import io.millrace.client.RequestRetries;
 import io.millrace.insight.verdict.QueueRetention.TopicLimits;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.metadata.config.keys.GroupConfigs.Queues;
 import io.millrace.metadata.team.TeamLimits;
-import io.millrace.migration.admin.OffsetReader;
-import io.millrace.migration.admin.RequestRetries;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

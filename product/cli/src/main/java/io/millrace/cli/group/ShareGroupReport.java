@@ -1,13 +1,13 @@
 package io.millrace.cli.group;
 
+import io.millrace.api.queues.DeadLetterReport;
+import io.millrace.api.queues.ShareCounts;
+import io.millrace.api.queues.ShareWaits;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.GroupLagReader;
 import io.millrace.cli.report.GroupLagReader.Position;
-import io.millrace.migration.records.ClusterAdmin;
-import io.millrace.protocol.operation.DeadLetterReport;
-import io.millrace.protocol.operation.ShareCounts;
-import io.millrace.protocol.operation.ShareWaits;
+import io.millrace.client.ClusterAdmin;
 import io.millrace.system.Amounts;
 import io.millrace.system.UntrustedText;
 import java.util.List;

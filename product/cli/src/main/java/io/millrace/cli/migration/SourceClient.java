@@ -5,7 +5,7 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.OAuthLocations;
 import io.millrace.cli.command.PropertiesFile;
-import io.millrace.migration.admin.AdminResponses;
+import io.millrace.client.AdminResponses;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.millrace.cli.migration;
 
 import io.millrace.api.standby.PromoteStandbyCall;
+import io.millrace.api.standby.StandbyStatus;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.Table;
-import io.millrace.migration.records.ClusterAdmin;
-import io.millrace.protocol.standby.StandbyStatus;
+import io.millrace.client.ClusterAdmin;
 import io.millrace.system.Amounts;
 import io.millrace.system.UntrustedText;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.millrace.cli.migration;
 
+import io.millrace.api.standby.StandbyStatus;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
-import io.millrace.migration.records.ClusterAdmin;
-import io.millrace.protocol.standby.StandbyStatus;
+import io.millrace.client.ClusterAdmin;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -1,11 +1,11 @@
 package io.millrace.cli.migration;
 
+import io.millrace.api.standby.StandbyStatus;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ResultCommand;
 import io.millrace.cli.output.Table;
-import io.millrace.migration.records.ClusterAdmin;
+import io.millrace.client.ClusterAdmin;
 import io.millrace.protocol.operation.OperationType;
-import io.millrace.protocol.standby.StandbyStatus;
 import io.millrace.system.Amounts;
 import java.util.List;
 import java.util.Locale;

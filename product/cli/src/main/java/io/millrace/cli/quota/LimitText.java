@@ -1,12 +1,12 @@
 package io.millrace.cli.quota;
 
 import com.google.common.primitives.Longs;
+import io.millrace.api.teams.TeamsReport;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Quantities;
 import io.millrace.cli.output.Table;
 import io.millrace.insight.verdict.TeamRow;
 import io.millrace.metadata.team.TeamLimits;
-import io.millrace.protocol.operation.TeamsReport;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.quota.ClientQuotaAlteration.Op;

@@ -1,8 +1,8 @@
 package io.millrace.cli.quota;
 
+import io.millrace.api.teams.TeamsReport;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.metadata.team.TeamLimits;
-import io.millrace.protocol.operation.TeamsReport;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;

@@ -1,10 +1,10 @@
 package io.millrace.cli.quota;
 
+import io.millrace.api.teams.TeamsReport;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.metadata.team.TeamLimits;
-import io.millrace.protocol.operation.TeamsReport;
 import java.math.BigDecimal;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

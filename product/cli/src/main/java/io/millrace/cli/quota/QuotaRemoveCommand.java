@@ -3,7 +3,7 @@ package io.millrace.cli.quota;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.migration.admin.ResourceWriter;
+import io.millrace.client.ResourceWriter;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -11,7 +11,7 @@ import io.millrace.cli.input.RecordFormatException;
 import io.millrace.cli.input.UnreadableInputException;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.ProgressLine;
-import io.millrace.migration.admin.AdminResponses;
+import io.millrace.client.AdminResponses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.CharacterCodingException;

@@ -2,8 +2,8 @@ package io.millrace.cli.record;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
+import io.millrace.client.ResourceReader;
 import io.millrace.insight.lag.StartPoint;
-import io.millrace.migration.admin.ResourceReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -4,8 +4,8 @@ import static io.millrace.cli.command.AdminCommand.await;
 
 import io.millrace.api.report.ActivityRows.LagRow;
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.client.OffsetReader;
 import io.millrace.insight.lag.LeaderLogs.Range;
-import io.millrace.migration.admin.OffsetReader;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.millrace.cli.report;
 
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.record.TimeSearch;
+import io.millrace.client.OffsetReader;
 import io.millrace.insight.lag.LeaderLogs.Range;
 import io.millrace.insight.lag.StartPoint;
-import io.millrace.migration.admin.OffsetReader;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

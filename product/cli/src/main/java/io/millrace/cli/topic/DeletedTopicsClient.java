@@ -8,7 +8,7 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.report.ActivityClient;
-import io.millrace.migration.admin.AdminResponses;
+import io.millrace.client.AdminResponses;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;

@@ -6,7 +6,7 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.quota.PrefixLimits;
 import io.millrace.cli.report.AdminFacts;
-import io.millrace.migration.admin.ResourceWriter;
+import io.millrace.client.ResourceWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.millrace.cli.topic;
 
+import io.millrace.api.standby.StandbyStatus;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
@@ -9,7 +10,6 @@ import io.millrace.cli.report.LogOffsets;
 import io.millrace.insight.lag.StartPoint;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.protocol.operation.OperationType;
-import io.millrace.protocol.standby.StandbyStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;

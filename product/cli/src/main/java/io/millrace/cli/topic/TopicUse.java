@@ -6,7 +6,7 @@ import io.millrace.api.report.ActivityRows.WriterRow;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
 import io.millrace.cli.report.AdminFacts;
-import io.millrace.migration.admin.ClusterName;
+import io.millrace.client.ClusterName;
 import io.millrace.system.Amounts;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.millrace.cli.user;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
 import io.millrace.security.sasl.Passwords;
 import java.util.List;

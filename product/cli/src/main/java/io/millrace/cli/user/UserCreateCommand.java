@@ -1,9 +1,9 @@
 package io.millrace.cli.user;
 
+import io.millrace.api.admin.UserGroupsReport;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.migration.admin.SuperUsers;
-import io.millrace.protocol.operation.UserGroupsReport;
+import io.millrace.client.SuperUsers;
 import io.millrace.security.acl.InvisibleCharacters;
 import io.millrace.security.sasl.Passwords;
 import io.millrace.system.UntrustedText;

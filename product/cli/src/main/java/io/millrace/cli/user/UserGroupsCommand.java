@@ -1,12 +1,12 @@
 package io.millrace.cli.user;
 
+import io.millrace.api.admin.UserGroupsReport;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.protocol.operation.OperationClient;
-import io.millrace.protocol.operation.UserGroupsReport;
 import io.millrace.security.acl.InvisibleCharacters;
 import java.util.ArrayList;
 import java.util.List;

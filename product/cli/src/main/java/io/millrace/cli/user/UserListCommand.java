@@ -1,9 +1,9 @@
 package io.millrace.cli.user;
 
+import io.millrace.api.admin.UserGroupsReport;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
-import io.millrace.protocol.operation.UserGroupsReport;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;

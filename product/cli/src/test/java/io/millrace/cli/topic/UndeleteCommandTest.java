@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.migration.LocalCluster;
-import io.millrace.migration.records.ClusterAdmin;
+import io.millrace.client.ClusterAdmin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.millrace.connect.guard;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import io.millrace.migration.admin.AdminResponses;
+import io.millrace.client.AdminResponses;
 import io.millrace.system.Sha256;
 import java.io.IOException;
 import java.time.Duration;

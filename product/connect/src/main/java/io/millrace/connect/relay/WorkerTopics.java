@@ -1,7 +1,7 @@
 package io.millrace.connect.relay;
 
 import io.millrace.api.connector.ConnectorReport;
-import io.millrace.migration.admin.AdminResponses;
+import io.millrace.client.AdminResponses;
 import io.millrace.protocol.ConnectTopics;
 import java.time.Duration;
 import java.util.HashMap;

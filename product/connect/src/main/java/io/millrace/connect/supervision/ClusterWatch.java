@@ -1,6 +1,6 @@
 package io.millrace.connect.supervision;
 
-import io.millrace.migration.admin.AdminResponses;
+import io.millrace.client.AdminResponses;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;

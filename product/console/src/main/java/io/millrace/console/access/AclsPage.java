@@ -1,10 +1,10 @@
 package io.millrace.console.access;
 
+import io.millrace.api.admin.UserGroupsReport;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
-import io.millrace.protocol.operation.UserGroupsReport;
 import io.millrace.security.acl.AclPatterns;
 import io.millrace.security.acl.Principals;
 import io.millrace.security.acl.SubjectAcls;

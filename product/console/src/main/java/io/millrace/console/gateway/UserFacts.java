@@ -1,9 +1,12 @@
 package io.millrace.console.gateway;
 
 import io.millrace.api.connector.ConnectorList;
+import io.millrace.api.queues.DeadLetterReport;
 import io.millrace.api.report.ActivityQuery.Subject;
 import io.millrace.api.report.ActivityReport;
 import io.millrace.api.report.ActivityRows.TrafficRow;
+import io.millrace.api.standby.StandbyStatus;
+import io.millrace.api.teams.TeamsReport;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.insight.verdict.ClusterFacts;
 import io.millrace.insight.verdict.ClusterFacts.PartitionFacts;
@@ -18,10 +21,7 @@ import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.ReadOnly;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.protocol.ConnectTopics;
-import io.millrace.protocol.operation.DeadLetterReport;
 import io.millrace.protocol.operation.OperationType;
-import io.millrace.protocol.operation.TeamsReport;
-import io.millrace.protocol.standby.StandbyStatus;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

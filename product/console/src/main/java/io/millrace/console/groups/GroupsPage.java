@@ -1,6 +1,9 @@
 package io.millrace.console.groups;
 
+import io.millrace.api.queues.DeadLetterReport;
 import io.millrace.api.queues.GroupRedrive;
+import io.millrace.api.queues.ShareCounts;
+import io.millrace.api.queues.ShareWaits;
 import io.millrace.console.view.ConfigEdit;
 import io.millrace.console.view.ConfigListing;
 import io.millrace.console.view.ConsoleException;
@@ -15,9 +18,6 @@ import io.millrace.insight.lag.GroupPosition;
 import io.millrace.insight.lag.LagTotal;
 import io.millrace.insight.verdict.GroupFacts.GroupMember;
 import io.millrace.metadata.TopicImage;
-import io.millrace.protocol.operation.DeadLetterReport;
-import io.millrace.protocol.operation.ShareCounts;
-import io.millrace.protocol.operation.ShareWaits;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,5 +1,6 @@
 package io.millrace.console.groups;
 
+import io.millrace.api.queues.ShareWaits;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.ConsoleView.Group;
 import io.millrace.insight.lag.ConsumerLag.PartitionLag;
@@ -9,7 +10,6 @@ import io.millrace.insight.verdict.GroupChecks;
 import io.millrace.insight.verdict.GroupFacts;
 import io.millrace.insight.verdict.GroupFacts.GroupMember;
 import io.millrace.insight.verdict.GroupFacts.Progress;
-import io.millrace.protocol.operation.ShareWaits;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;

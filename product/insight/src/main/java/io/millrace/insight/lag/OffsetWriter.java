@@ -1,6 +1,6 @@
 package io.millrace.insight.lag;
 
-import io.millrace.protocol.operation.GroupReset;
+import io.millrace.api.admin.GroupReset;
 import io.millrace.protocol.operation.OperationClient;
 import io.millrace.protocol.operation.OperationReply;
 import java.io.IOException;

@@ -3,10 +3,10 @@ package io.millrace.insight.tiering;
 import io.millrace.remote.RemoteSettings;
 import io.millrace.remote.cluster.CountingStore;
 import io.millrace.remote.cluster.StoreCheck;
+import io.millrace.remote.restore.RestorePointStatus;
 import io.millrace.remote.upload.UploadStatus;
 import io.millrace.remote.verify.ObjectChecks;
 import io.millrace.replication.transport.BucketTransport;
-import io.millrace.restore.RestorePointStatus;
 import java.util.Optional;
 import java.util.function.Supplier;
 

@@ -1,11 +1,11 @@
 package io.millrace.insight.verdict;
 
 import io.millrace.api.connector.ConnectorList;
+import io.millrace.api.queues.DeadLetterReport;
 import io.millrace.api.report.ActivityQuery.Subject;
 import io.millrace.api.report.ActivityReport;
-import io.millrace.protocol.operation.DeadLetterReport;
-import io.millrace.protocol.operation.TeamsReport;
-import io.millrace.protocol.standby.StandbyStatus;
+import io.millrace.api.standby.StandbyStatus;
+import io.millrace.api.teams.TeamsReport;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

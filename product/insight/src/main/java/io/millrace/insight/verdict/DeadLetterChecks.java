@@ -1,8 +1,8 @@
 package io.millrace.insight.verdict;
 
+import io.millrace.api.queues.DeadLetterReport;
 import io.millrace.insight.verdict.Diagnosis.Level;
 import io.millrace.insight.verdict.Diagnosis.Mention;
-import io.millrace.protocol.operation.DeadLetterReport;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;

@@ -1,11 +1,11 @@
 package io.millrace.insight.verdict;
 
+import io.millrace.api.queues.ShareWaits;
 import io.millrace.api.report.ActivityQuery.Subject;
 import io.millrace.api.report.ActivityRows.ClientRow;
 import io.millrace.insight.verdict.Diagnosis.Level;
 import io.millrace.insight.verdict.GroupFacts.GroupMember;
 import io.millrace.insight.verdict.GroupFacts.Progress;
-import io.millrace.protocol.operation.ShareWaits;
 import io.millrace.system.UntrustedText;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.millrace.insight.verdict;
 
+import io.millrace.api.queues.ShareWaits;
 import io.millrace.insight.verdict.Diagnosis.Level;
-import io.millrace.protocol.operation.ShareWaits;
 import io.millrace.system.Amounts;
 import java.util.Comparator;
 import java.util.List;

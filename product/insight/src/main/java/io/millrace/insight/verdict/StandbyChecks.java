@@ -1,6 +1,6 @@
 package io.millrace.insight.verdict;
 
-import io.millrace.protocol.standby.StandbyStatus;
+import io.millrace.api.standby.StandbyStatus;
 import io.millrace.system.Amounts;
 import java.util.List;
 

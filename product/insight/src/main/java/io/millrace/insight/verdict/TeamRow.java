@@ -1,7 +1,7 @@
 package io.millrace.insight.verdict;
 
+import io.millrace.api.teams.TeamsReport;
 import io.millrace.metadata.team.TeamLimits;
-import io.millrace.protocol.operation.TeamsReport;
 import io.millrace.system.Amounts;
 import java.util.List;
 import java.util.TreeMap;

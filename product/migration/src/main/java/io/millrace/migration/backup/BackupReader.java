@@ -1,9 +1,9 @@
 package io.millrace.migration.backup;
 
+import io.millrace.client.LargeBatchPermits;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.cluster.ClusterSnapshot;
 import io.millrace.migration.records.BatchSource;
-import io.millrace.migration.records.LargeBatchPermits;
 import io.millrace.migration.records.PartitionRange;
 import io.millrace.migration.records.RawBatches;
 import io.millrace.migration.schemas.SchemaImport;

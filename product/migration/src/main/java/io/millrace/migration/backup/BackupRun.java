@@ -1,12 +1,13 @@
 package io.millrace.migration.backup;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
 import io.millrace.api.connector.ConnectorList;
+import io.millrace.client.ClusterAdmin;
+import io.millrace.client.RequestRetries;
 import io.millrace.formats.registry.RegistryExport;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.TransferListener;
-import io.millrace.migration.admin.RequestRetries;
 import io.millrace.migration.cluster.ClusterIdentity;
 import io.millrace.migration.cluster.ClusterPolicies;
 import io.millrace.migration.cluster.ClusterSnapshot;
@@ -20,7 +21,6 @@ import io.millrace.migration.cluster.TransferWarnings;
 import io.millrace.migration.records.BatchCounts;
 import io.millrace.migration.records.BatchProgress;
 import io.millrace.migration.records.BatchSource;
-import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.PartitionRange;
 import io.millrace.migration.records.PartitionWorkers;

@@ -1,8 +1,8 @@
 package io.millrace.migration.backup;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
-import io.millrace.migration.admin.Pieces;
+import io.millrace.client.Pieces;
 import io.millrace.migration.cluster.ClusterSnapshot;
 import io.millrace.migration.cluster.TransferWarnings;
 import java.time.Duration;

@@ -1,8 +1,7 @@
 package io.millrace.migration.cluster;
 
-
+import io.millrace.client.RequestRetries;
 import io.millrace.migration.MigrationException;
-import io.millrace.migration.admin.RequestRetries;
 import io.millrace.migration.records.BatchCounts;
 import io.millrace.migration.records.BatchSource;
 import io.millrace.migration.records.ClusterLogs;

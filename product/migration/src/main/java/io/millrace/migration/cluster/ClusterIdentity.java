@@ -1,6 +1,6 @@
 package io.millrace.migration.cluster;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
 import java.util.Map;
 import java.util.Objects;

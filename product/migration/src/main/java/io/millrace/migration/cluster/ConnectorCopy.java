@@ -1,8 +1,8 @@
 package io.millrace.migration.cluster;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
-import io.millrace.migration.admin.RequestRetries;
+import io.millrace.client.RequestRetries;
 import io.millrace.migration.records.BatchSource;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.CommittedValues;

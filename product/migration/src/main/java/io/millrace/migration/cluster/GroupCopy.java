@@ -1,9 +1,9 @@
 package io.millrace.migration.cluster;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
-import io.millrace.migration.admin.Pieces;
-import io.millrace.migration.admin.RequestRetries;
+import io.millrace.client.Pieces;
+import io.millrace.client.RequestRetries;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.millrace.migration.cluster;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
-import io.millrace.migration.admin.OffsetReader;
+import io.millrace.client.OffsetReader;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.millrace.migration.cluster;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
-import io.millrace.migration.admin.OffsetReader;
-import io.millrace.migration.admin.Pieces;
+import io.millrace.client.OffsetReader;
+import io.millrace.client.Pieces;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

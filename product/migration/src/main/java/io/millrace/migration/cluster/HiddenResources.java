@@ -1,12 +1,12 @@
 package io.millrace.migration.cluster;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
+import io.millrace.client.OffsetReader;
+import io.millrace.client.RequestRetries;
+import io.millrace.client.ResourceReader;
+import io.millrace.client.VisibilityProbes;
 import io.millrace.metadata.InternalTopics;
-import io.millrace.migration.admin.OffsetReader;
-import io.millrace.migration.admin.RequestRetries;
-import io.millrace.migration.admin.ResourceReader;
-import io.millrace.migration.admin.VisibilityProbes;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package io.millrace.migration.cluster;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
+import io.millrace.client.Pieces;
+import io.millrace.client.RequestRetries;
+import io.millrace.client.ResourceReader;
 import io.millrace.metadata.config.keys.BrokerConfigs;
-import io.millrace.migration.admin.Pieces;
-import io.millrace.migration.admin.RequestRetries;
-import io.millrace.migration.admin.ResourceReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

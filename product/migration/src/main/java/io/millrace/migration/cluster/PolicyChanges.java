@@ -1,8 +1,8 @@
 package io.millrace.migration.cluster;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
-import io.millrace.migration.admin.RequestRetries;
+import io.millrace.client.RequestRetries;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

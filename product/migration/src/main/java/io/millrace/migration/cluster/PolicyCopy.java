@@ -1,12 +1,12 @@
 package io.millrace.migration.cluster;
 
 import com.google.common.collect.Sets;
+import io.millrace.client.AdminResponses;
+import io.millrace.client.ClusterAdmin;
+import io.millrace.client.Pieces;
+import io.millrace.client.ResourceWriter;
+import io.millrace.client.SuperUsers;
 import io.millrace.metadata.config.keys.GroupConfigs;
-import io.millrace.migration.admin.AdminResponses;
-import io.millrace.migration.admin.Pieces;
-import io.millrace.migration.admin.ResourceWriter;
-import io.millrace.migration.admin.SuperUsers;
-import io.millrace.migration.records.ClusterAdmin;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.millrace.migration.cluster;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
+import io.millrace.api.admin.UserGroupsReport;
+import io.millrace.client.ClusterAdmin;
+import io.millrace.client.RequestRetries;
+import io.millrace.client.ResourceReader;
 import io.millrace.metadata.access.UserGroups;
 import io.millrace.metadata.config.keys.BrokerClusterKeys;
-import io.millrace.migration.admin.RequestRetries;
-import io.millrace.migration.admin.ResourceReader;
-import io.millrace.migration.records.ClusterAdmin;
-import io.millrace.protocol.operation.UserGroupsReport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.millrace.migration.cluster;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
+import io.millrace.client.Pieces;
+import io.millrace.client.RequestRetries;
+import io.millrace.client.ResourceReader;
 import io.millrace.metadata.config.TopicOrigin;
 import io.millrace.metadata.config.keys.TopicConfigs;
-import io.millrace.migration.admin.Pieces;
-import io.millrace.migration.admin.RequestRetries;
-import io.millrace.migration.admin.ResourceReader;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.PartitionRange;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.millrace.migration.cluster;
 
+import io.millrace.client.ResourceReader;
+import io.millrace.client.ResourceWriter;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerReplicationKeys;
-import io.millrace.migration.admin.ResourceReader;
-import io.millrace.migration.admin.ResourceWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,15 +1,15 @@
 package io.millrace.migration.cluster;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
+import io.millrace.client.Pieces;
+import io.millrace.client.RequestRetries;
+import io.millrace.client.ResourceReader;
+import io.millrace.client.ResourceWriter;
 import io.millrace.metadata.config.TopicOrigin;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.migration.MigrationException;
-import io.millrace.migration.admin.Pieces;
-import io.millrace.migration.admin.RequestRetries;
-import io.millrace.migration.admin.ResourceReader;
-import io.millrace.migration.admin.ResourceWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.millrace.migration.cluster;
 
+import io.millrace.client.ClusterAdmin;
+import io.millrace.client.Pieces;
+import io.millrace.client.RequestRetries;
 import io.millrace.metadata.config.TopicOrigin;
 import io.millrace.metadata.config.keys.TopicConfigs;
-import io.millrace.migration.admin.Pieces;
-import io.millrace.migration.admin.RequestRetries;
-import io.millrace.migration.records.ClusterAdmin;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

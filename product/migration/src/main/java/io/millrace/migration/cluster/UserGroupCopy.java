@@ -1,10 +1,10 @@
 package io.millrace.migration.cluster;
 
+import io.millrace.api.admin.UserGroupsReport;
+import io.millrace.api.admin.UserGroupsReport.Change;
+import io.millrace.client.Pieces;
 import io.millrace.metadata.access.UserGroups;
-import io.millrace.migration.admin.Pieces;
 import io.millrace.protocol.operation.OperationClient;
-import io.millrace.protocol.operation.UserGroupsReport;
-import io.millrace.protocol.operation.UserGroupsReport.Change;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.millrace.migration.live;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
+import io.millrace.client.RequestRetries;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.TransferListener;
-import io.millrace.migration.admin.RequestRetries;
 import io.millrace.migration.cluster.ClusterCopy;
 import io.millrace.migration.cluster.ClusterIdentity;
 import io.millrace.migration.cluster.ClusterPolicies;

@@ -1,8 +1,8 @@
 package io.millrace.migration.live;
 
+import io.millrace.client.RequestRetries;
+import io.millrace.client.ResourceReader;
 import io.millrace.metadata.access.UserGroups;
-import io.millrace.migration.admin.RequestRetries;
-import io.millrace.migration.admin.ResourceReader;
 import io.millrace.migration.cluster.ClusterPolicies;
 import io.millrace.migration.cluster.TransferWarnings;
 import java.util.List;

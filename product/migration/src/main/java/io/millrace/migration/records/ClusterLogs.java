@@ -1,11 +1,15 @@
 package io.millrace.migration.records;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
+import io.millrace.client.ClusterAdmin;
+import io.millrace.client.LargeBatchPermits;
+import io.millrace.client.OffsetReader;
+import io.millrace.client.Pieces;
+import io.millrace.client.RequestClients;
+import io.millrace.client.RequestRetries;
+import io.millrace.client.ResponseBuffers;
 import io.millrace.migration.MigrationException;
-import io.millrace.migration.admin.OffsetReader;
-import io.millrace.migration.admin.Pieces;
-import io.millrace.migration.admin.RequestRetries;
 import io.millrace.protocol.LeaderClient;
 import io.millrace.protocol.RecordImport;
 import io.millrace.protocol.records.UnreadableOffsets;

@@ -1,12 +1,13 @@
 package io.millrace.migration.records;
 
+import io.millrace.api.registry.RegistryCall;
+import io.millrace.client.AdminResponses;
+import io.millrace.client.ClusterAdmin;
+import io.millrace.client.RequestRetries;
 import io.millrace.formats.registry.RegistryErrorException;
 import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryResponse;
 import io.millrace.formats.registry.RegistryTransport;
-import io.millrace.migration.admin.AdminResponses;
-import io.millrace.migration.admin.RequestRetries;
-import io.millrace.protocol.operation.RegistryCall;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;

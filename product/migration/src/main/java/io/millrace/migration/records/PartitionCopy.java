@@ -1,7 +1,7 @@
 package io.millrace.migration.records;
 
+import io.millrace.client.RequestRetries;
 import io.millrace.migration.MigrationException;
-import io.millrace.migration.admin.RequestRetries;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.RecordImport;
 import java.nio.ByteBuffer;

@@ -1,5 +1,6 @@
 package io.millrace.migration.records;
 
+import io.millrace.client.LargeBatchPermits;
 import io.millrace.migration.TransferListener;
 import java.util.List;
 import java.util.concurrent.CancellationException;

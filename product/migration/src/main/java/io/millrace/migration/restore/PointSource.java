@@ -1,5 +1,6 @@
 package io.millrace.migration.restore;
 
+import io.millrace.client.LargeBatchPermits;
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.cluster.ClusterPolicies;
@@ -10,7 +11,6 @@ import io.millrace.migration.cluster.TopicDefinition;
 import io.millrace.migration.cluster.TopicSelection;
 import io.millrace.migration.records.BatchProgress;
 import io.millrace.migration.records.BatchSource;
-import io.millrace.migration.records.LargeBatchPermits;
 import io.millrace.migration.records.PartitionRange;
 import io.millrace.migration.records.RawBatches;
 import io.millrace.migration.schemas.SchemaImport;

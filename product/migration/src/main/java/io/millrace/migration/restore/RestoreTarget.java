@@ -1,7 +1,10 @@
 package io.millrace.migration.restore;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
+import io.millrace.client.Pieces;
+import io.millrace.client.RequestRetries;
+import io.millrace.client.ResourceReader;
 import io.millrace.metadata.MetadataCommand.InheritRemoteLogs;
 import io.millrace.metadata.MetadataCommand.InheritedLog;
 import io.millrace.metadata.MetadataCommand.RecordOrigin;
@@ -9,9 +12,6 @@ import io.millrace.metadata.config.keys.BrokerRemoteKeys;
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.metadata.remote.RestoreOrigin;
 import io.millrace.migration.MigrationException;
-import io.millrace.migration.admin.Pieces;
-import io.millrace.migration.admin.RequestRetries;
-import io.millrace.migration.admin.ResourceReader;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.PartitionRange;
 import io.millrace.migration.records.RawBatches;

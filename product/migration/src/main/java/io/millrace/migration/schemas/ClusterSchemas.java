@@ -1,12 +1,12 @@
 package io.millrace.migration.schemas;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
+import io.millrace.client.RequestRetries;
 import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.RegistryErrorException;
 import io.millrace.formats.registry.RegistryExport;
 import io.millrace.metadata.InternalTopics;
-import io.millrace.migration.admin.RequestRetries;
 import io.millrace.migration.cluster.TransferWarnings;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.ClusterRegistry;

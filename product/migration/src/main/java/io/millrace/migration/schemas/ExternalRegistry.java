@@ -1,12 +1,12 @@
 package io.millrace.migration.schemas;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.client.RequestRetries;
 import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.RegistryErrorException;
 import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryTransport;
 import io.millrace.migration.MigrationException;
-import io.millrace.migration.admin.RequestRetries;
 import io.millrace.system.IoSupplier;
 import java.io.IOException;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.millrace.monitoring.metrics;
 
 import io.millrace.admin.connector.ConnectorReports;
+import io.millrace.api.standby.StandbyStatus;
 import io.millrace.http.HttpBudgets;
 import io.millrace.insight.activity.BrokerActivity;
 import io.millrace.insight.activity.RackTraffic;
@@ -13,8 +14,7 @@ import io.millrace.metadata.clock.ClockStatus;
 import io.millrace.metadata.controller.QuorumState;
 import io.millrace.monitoring.telemetry.PushedMetrics;
 import io.millrace.network.NetworkServer;
-import io.millrace.protocol.standby.StandbyStatus;
-import io.millrace.queues.requests.DeadLetterCounter;
+import io.millrace.queues.redrive.DeadLetterCounter;
 import io.millrace.queues.share.SharePartitions;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.repair.RepairEvents;

@@ -1,7 +1,7 @@
 package io.millrace.monitoring.metrics;
 
-import io.millrace.protocol.operation.DeadLetterReport;
-import io.millrace.queues.requests.DeadLetterCounter;
+import io.millrace.api.queues.DeadLetterReport;
+import io.millrace.queues.redrive.DeadLetterCounter;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

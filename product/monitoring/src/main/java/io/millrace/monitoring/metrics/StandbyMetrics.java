@@ -1,6 +1,6 @@
 package io.millrace.monitoring.metrics;
 
-import io.millrace.protocol.standby.StandbyStatus;
+import io.millrace.api.standby.StandbyStatus;
 
 /** This broker's part of the status of a standby. Only the broker that directs the copy knows the lag. */
 record StandbyMetrics(StandbyStatus status) implements MetricsSource {

@@ -2,9 +2,9 @@ package io.millrace.network.frame;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.registry.RegistryCall;
 import io.millrace.protocol.ApiRequest;
 import io.millrace.protocol.RequestHeader;
-import io.millrace.protocol.operation.RegistryCall;
 import io.millrace.security.admission.Requester;
 import io.millrace.security.admission.SharedBudget;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;

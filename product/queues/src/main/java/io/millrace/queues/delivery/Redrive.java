@@ -1,8 +1,8 @@
 package io.millrace.queues.delivery;
 
 import io.millrace.api.queues.ListDeadLettersCall.Letter;
+import io.millrace.api.queues.RedriveCounts;
 import io.millrace.coordinator.share.Redrives;
-import io.millrace.protocol.operation.RedriveCounts;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,9 +1,9 @@
 package io.millrace.queues.delivery;
 
+import io.millrace.api.queues.ShareWaits;
 import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.share.OffsetRanges.Range;
 import io.millrace.coordinator.share.StateBatch;
-import io.millrace.protocol.operation.ShareWaits;
 import io.millrace.queues.delivery.Delivery.Acquired;
 import io.millrace.queues.delivery.Delivery.Available;
 import io.millrace.queues.delivery.Delivery.Undeliverable;

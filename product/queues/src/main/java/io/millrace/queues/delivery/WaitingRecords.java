@@ -1,10 +1,10 @@
 package io.millrace.queues.delivery;
 
+import io.millrace.api.queues.ShareWaits;
+import io.millrace.api.queues.ShareWaits.BlockingKey;
 import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.share.OffsetRanges;
 import io.millrace.coordinator.share.OffsetRanges.Range;
-import io.millrace.protocol.operation.ShareWaits;
-import io.millrace.protocol.operation.ShareWaits.BlockingKey;
 import io.millrace.queues.delivery.Delivery.Acquired;
 import io.millrace.queues.delivery.Delivery.Available;
 import io.millrace.queues.delivery.Delivery.Held;

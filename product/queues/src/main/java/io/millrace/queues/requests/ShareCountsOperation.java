@@ -1,6 +1,11 @@
 package io.millrace.queues.requests;
 
+import io.millrace.api.queues.ShareCounts;
+import io.millrace.api.queues.ShareCounts.Request;
+import io.millrace.api.queues.ShareCounts.Row;
+import io.millrace.api.queues.ShareWaits;
 import io.millrace.broker.api.Futures;
+import io.millrace.broker.api.LatestOffsets;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
@@ -10,11 +15,6 @@ import io.millrace.coordinator.share.ShareState;
 import io.millrace.coordinator.share.ShareStateRequest;
 import io.millrace.coordinator.share.ShareStateStore;
 import io.millrace.protocol.operation.OperationType;
-import io.millrace.protocol.operation.ShareCounts;
-import io.millrace.protocol.operation.ShareCounts.Request;
-import io.millrace.protocol.operation.ShareCounts.Row;
-import io.millrace.protocol.operation.ShareWaits;
-import io.millrace.queues.share.LatestOffsets;
 import io.millrace.replication.partition.Partition;
 import java.util.List;
 import java.util.Objects;

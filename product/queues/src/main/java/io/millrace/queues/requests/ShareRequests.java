@@ -1,9 +1,9 @@
 package io.millrace.queues.requests;
 
+import io.millrace.api.queues.RedriveCounts;
 import io.millrace.broker.api.Futures;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.protocol.operation.RedriveCounts;
 import io.millrace.queues.delivery.Acknowledgement;
 import io.millrace.queues.delivery.Redrive;
 import io.millrace.queues.share.SharePartition;
@@ -31,9 +31,9 @@ public record ShareRequests(
      *
      * @param partition null with an error
      */
-    record Led(Errors error, @Nullable Partition partition) {}
+    public record Led(Errors error, @Nullable Partition partition) {}
 
-    Led led(ClientAccess access, SharePartitionKey key) {
+    public Led led(ClientAccess access, SharePartitionKey key) {
         String name = image.get().topicNames().get(key.topicId());
         if (name != null && !access.permits(AclOperation.READ, ResourceType.TOPIC, name)) {
             return new Led(Errors.TOPIC_AUTHORIZATION_FAILED, null);
@@ -41,7 +41,7 @@ public record ShareRequests(
         return led(key);
     }
 
-    Led led(SharePartitionKey key) {
+    public Led led(SharePartitionKey key) {
         TopicReplicas topic = replicas.topic(key.topicId());
         if (topic == null) {
             return new Led(Errors.UNKNOWN_TOPIC_ID, null);
@@ -63,7 +63,7 @@ public record ShareRequests(
     }
 
     /** Applies acknowledgements. Completes with one result for each partition when all are stored. */
-    CompletableFuture<Map<SharePartitionKey, Errors>> acknowledge(
+    public CompletableFuture<Map<SharePartitionKey, Errors>> acknowledge(
             ClientAccess access, String memberId, Map<SharePartitionKey, List<Acknowledgement>> acknowledgements) {
         List<SharePartitionKey> keys = List.copyOf(acknowledgements.keySet());
         return Futures.collect(keys.stream()

@@ -1,7 +1,4 @@
-/**
- * Handlers for share groups (KIP-932): membership, fetches and acknowledgements of their members, and the requests of
- * other brokers to the share coordinator.
- */
+/** Finds the share-partitions that a request names, and has the operations with which commands and HTTP workers start, count, await and settle jobs. */
 @NullMarked
 package io.millrace.queues.requests;
 

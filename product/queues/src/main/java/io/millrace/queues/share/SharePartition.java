@@ -1,5 +1,7 @@
 package io.millrace.queues.share;
 
+import io.millrace.api.queues.RedriveCounts;
+import io.millrace.api.queues.ShareWaits;
 import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.group.share.HttpMembers;
 import io.millrace.coordinator.share.Redrives;
@@ -8,8 +10,6 @@ import io.millrace.coordinator.share.ShareState;
 import io.millrace.coordinator.share.ShareStateRequest;
 import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.metadata.TopicImage;
-import io.millrace.protocol.operation.RedriveCounts;
-import io.millrace.protocol.operation.ShareWaits;
 import io.millrace.queues.delivery.Acknowledgement;
 import io.millrace.queues.delivery.DeadLetters;
 import io.millrace.queues.delivery.FailureReasons;

@@ -1,9 +1,9 @@
 package io.millrace.queues.share;
 
+import io.millrace.api.queues.ShareWaits;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareState;
 import io.millrace.coordinator.share.ShareStateRequest;
-import io.millrace.protocol.operation.ShareWaits;
 import io.millrace.protocol.state.HeapSizes;
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.queues.delivery.ShareDeliveries;

@@ -1,7 +1,7 @@
 package io.millrace.queues.share;
 
+import io.millrace.api.queues.ShareWaits;
 import io.millrace.coordinator.Timestamps;
-import io.millrace.protocol.operation.ShareWaits;
 import io.millrace.queues.delivery.AcquiredRange;
 import io.millrace.queues.delivery.LogRead;
 import io.millrace.queues.delivery.ShareDeliveries;

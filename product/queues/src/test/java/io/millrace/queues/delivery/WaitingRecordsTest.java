@@ -3,11 +3,11 @@ package io.millrace.queues.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.api.queues.ListDeadLettersCall;
+import io.millrace.api.queues.RedriveCounts;
+import io.millrace.api.queues.ShareWaits;
 import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.share.Redrives;
 import io.millrace.coordinator.share.StateBatch;
-import io.millrace.protocol.operation.RedriveCounts;
-import io.millrace.protocol.operation.ShareWaits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.millrace.registry.route;
 
+import io.millrace.api.registry.RegistryCall;
 import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryResponse;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.protocol.ErrorMapping;
 import io.millrace.protocol.OperationTransport;
-import io.millrace.protocol.operation.RegistryCall;
 import io.millrace.security.acl.ClientAccess;
 import java.util.ArrayDeque;
 import java.util.Queue;

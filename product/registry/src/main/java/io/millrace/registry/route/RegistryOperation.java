@@ -1,11 +1,11 @@
 package io.millrace.registry.route;
 
+import io.millrace.api.registry.RegistryCall;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.protocol.operation.OperationType;
-import io.millrace.protocol.operation.RegistryCall;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

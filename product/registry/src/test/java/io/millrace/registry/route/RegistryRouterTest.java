@@ -2,6 +2,7 @@ package io.millrace.registry.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.registry.RegistryCall;
 import io.millrace.broker.quota.ClientQuotas;
 import io.millrace.broker.quota.QuotaWindows;
 import io.millrace.formats.registry.RegistryRequest;
@@ -17,7 +18,6 @@ import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.ForwardedUser;
 import io.millrace.protocol.operation.OperationCall;
 import io.millrace.protocol.operation.OperationReply;
-import io.millrace.protocol.operation.RegistryCall;
 import io.millrace.security.acl.Authorizer;
 import io.millrace.security.acl.ClientAccess;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.millrace.server.console;
 
 import io.millrace.api.admin.MaintenanceCall;
+import io.millrace.client.ClusterAdmin;
 import io.millrace.http.ConsoleClient;
-import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.server.BrokerServer;
 import io.millrace.server.ProgramVersion;
 import java.net.http.HttpClient;

@@ -1,6 +1,6 @@
 package io.millrace.sql.continuous;
 
-import io.millrace.migration.admin.OffsetReader;
+import io.millrace.client.OffsetReader;
 import io.millrace.sql.continuous.assign.SharedPartitionsAssignor;
 import io.millrace.sql.continuous.assign.SingleOwnerAssignor;
 import java.time.Duration;

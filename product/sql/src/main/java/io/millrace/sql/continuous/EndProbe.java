@@ -1,6 +1,6 @@
 package io.millrace.sql.continuous;
 
-import io.millrace.migration.admin.OffsetReader;
+import io.millrace.client.OffsetReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

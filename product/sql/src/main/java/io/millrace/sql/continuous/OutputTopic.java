@@ -1,7 +1,7 @@
 package io.millrace.sql.continuous;
 
 import com.google.common.math.LongMath;
-import io.millrace.migration.admin.ResourceReader;
+import io.millrace.client.ResourceReader;
 import io.millrace.protocol.TimeRetention;
 import io.millrace.sql.QueryException;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.millrace.sql.continuous;
 
-import io.millrace.migration.admin.OffsetReader;
+import io.millrace.client.OffsetReader;
 import io.millrace.sql.continuous.chain.UpstreamQuery;
 import io.millrace.sql.continuous.chain.UpstreamWatermark;
 import java.util.ArrayDeque;

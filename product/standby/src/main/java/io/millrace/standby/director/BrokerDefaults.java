@@ -1,8 +1,8 @@
 package io.millrace.standby.director;
 
+import io.millrace.client.ResourceReader;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.TopicConfigs;
-import io.millrace.migration.admin.ResourceReader;
 import io.millrace.migration.cluster.TopicDefinition;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,5 +1,6 @@
 package io.millrace.standby.director;
 
+import io.millrace.api.standby.StandbyStatus;
 import io.millrace.coordinator.share.ShareStateStore;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.StandbyMarks;
@@ -7,7 +8,6 @@ import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.migration.MigrationException;
 import io.millrace.protocol.ErrorMapping;
-import io.millrace.protocol.standby.StandbyStatus;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.millrace.standby.director;
 
+import io.millrace.client.Pieces;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareState;
 import io.millrace.coordinator.share.ShareStateRequest;
 import io.millrace.coordinator.share.StateBatch;
-import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.cluster.GroupPositions;
 import io.millrace.standby.operation.ReadFinishedJobsOperation;
 import io.millrace.standby.operation.ReadFinishedJobsOperation.Queue;

@@ -1,6 +1,6 @@
 package io.millrace.standby.director;
 
-import io.millrace.migration.admin.AdminResponses;
+import io.millrace.client.AdminResponses;
 import io.millrace.migration.cluster.ClusterCopy;
 import io.millrace.migration.cluster.ClusterPolicies;
 import io.millrace.migration.cluster.GroupPositions;

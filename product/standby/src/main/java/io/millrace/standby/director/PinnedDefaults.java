@@ -1,6 +1,7 @@
 package io.millrace.standby.director;
 
 import com.google.common.collect.Maps;
+import io.millrace.client.Pieces;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
@@ -9,7 +10,6 @@ import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.standby.InheritedKeys;
 import io.millrace.metadata.state.StateChange;
-import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.cluster.TopicDefinition;
 import java.util.ArrayList;
 import java.util.List;

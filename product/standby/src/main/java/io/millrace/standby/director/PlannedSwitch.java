@@ -1,13 +1,13 @@
 package io.millrace.standby.director;
 
 import io.millrace.api.standby.CreateStandbyCall;
+import io.millrace.client.AdminResponses;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.migration.MigrationException;
-import io.millrace.migration.admin.AdminResponses;
 import io.millrace.standby.operation.PromoteStandbyOperation;
 import java.util.List;
 import java.util.Map;

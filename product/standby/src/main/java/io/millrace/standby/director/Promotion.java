@@ -1,5 +1,6 @@
 package io.millrace.standby.director;
 
+import io.millrace.client.AdminResponses;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.StandbyMarks;
@@ -8,7 +9,6 @@ import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.StandbyLink;
-import io.millrace.migration.admin.AdminResponses;
 import io.millrace.migration.records.PartitionRange;
 import io.millrace.migration.records.RawBatches;
 import io.millrace.protocol.RecordBatchFormat;

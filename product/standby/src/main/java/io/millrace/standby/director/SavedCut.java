@@ -1,9 +1,9 @@
 package io.millrace.standby.director;
 
+import io.millrace.api.standby.StandbyStatus;
+import io.millrace.client.AdminResponses;
+import io.millrace.client.OffsetReader;
 import io.millrace.metadata.standby.CopyMark;
-import io.millrace.migration.admin.AdminResponses;
-import io.millrace.migration.admin.OffsetReader;
-import io.millrace.protocol.standby.StandbyStatus;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.millrace.standby.director;
 
+import io.millrace.api.standby.StandbyStatus;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.StateParts;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.CopyRow;
 import io.millrace.metadata.state.StateChange;
-import io.millrace.protocol.standby.StandbyStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

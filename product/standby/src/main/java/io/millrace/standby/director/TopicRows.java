@@ -1,10 +1,10 @@
 package io.millrace.standby.director;
 
+import io.millrace.api.standby.StandbyStatus;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.standby.CopyMark;
-import io.millrace.protocol.standby.StandbyStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

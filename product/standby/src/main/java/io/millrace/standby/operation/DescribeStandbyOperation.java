@@ -1,12 +1,12 @@
 package io.millrace.standby.operation;
 
+import io.millrace.api.standby.StandbyStatus;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.broker.operation.Place;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.OperationType.Empty;
-import io.millrace.protocol.standby.StandbyStatus;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

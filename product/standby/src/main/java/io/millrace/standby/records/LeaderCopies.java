@@ -1,11 +1,11 @@
 package io.millrace.standby.records;
 
+import io.millrace.api.standby.StandbyStatus;
+import io.millrace.client.AdminResponses;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.StandbyLink;
-import io.millrace.migration.admin.AdminResponses;
 import io.millrace.migration.records.ClusterLogs;
-import io.millrace.protocol.standby.StandbyStatus;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.Partition;
 import io.millrace.standby.operation.LinkSettings;

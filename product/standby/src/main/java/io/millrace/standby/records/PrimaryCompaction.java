@@ -2,7 +2,7 @@ package io.millrace.standby.records;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import io.millrace.migration.admin.ResourceReader;
+import io.millrace.client.ResourceReader;
 import io.millrace.migration.records.ClusterLogs;
 import java.time.Duration;
 import java.util.OptionalLong;

@@ -1,5 +1,6 @@
 package io.millrace.simulation.cluster;
 
+import io.millrace.api.queues.RedriveCounts;
 import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.metadata.BrokerRegistration;
@@ -24,7 +25,6 @@ import io.millrace.metadata.load.LoadReport.PartitionId;
 import io.millrace.metadata.load.LoadReport.Replica;
 import io.millrace.protocol.ApiRequest;
 import io.millrace.protocol.RequestDecoder;
-import io.millrace.protocol.operation.RedriveCounts;
 import io.millrace.queues.delivery.Redrive;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.Partition;

@@ -1,7 +1,8 @@
 package io.millrace.cli.apply.cluster;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
+import io.millrace.api.admin.UserGroupsReport;
 import io.millrace.api.connector.ConnectorChange;
 import io.millrace.api.report.ActivityQuery.Subject;
 import io.millrace.api.report.DeletedTopicRow;
@@ -15,15 +16,14 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.group.QueueSetup;
 import io.millrace.cli.report.ActivityClient;
 import io.millrace.cli.user.PasswordRequests;
+import io.millrace.client.ClusterAdmin;
+import io.millrace.client.Pieces;
+import io.millrace.client.ResourceWriter;
 import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.SchemaSource;
 import io.millrace.metadata.team.TeamLimits;
 import io.millrace.migration.MigrationException;
-import io.millrace.migration.admin.Pieces;
-import io.millrace.migration.admin.ResourceWriter;
-import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.migration.schemas.RegistryUnavailableException;
-import io.millrace.protocol.operation.UserGroupsReport;
 import io.millrace.system.IoRunnable;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,11 +1,13 @@
 package io.millrace.cli.apply.cluster;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
 import io.millrace.api.admin.DescribeLoginCall;
+import io.millrace.api.admin.UserGroupsReport;
 import io.millrace.api.connector.ConnectorComparison;
 import io.millrace.api.connector.ConnectorList;
 import io.millrace.api.connector.ConnectorVerdict;
+import io.millrace.api.teams.TeamsReport;
 import io.millrace.cli.apply.plan.ActualState;
 import io.millrace.cli.apply.plan.ClusterTraits;
 import io.millrace.cli.apply.plan.Prefixes;
@@ -14,14 +16,12 @@ import io.millrace.cli.apply.plan.Resources.ConnectorSpec;
 import io.millrace.cli.apply.plan.Section;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.report.AdminFacts;
+import io.millrace.client.ClusterAdmin;
+import io.millrace.client.RequestRetries;
+import io.millrace.client.ResourceReader;
+import io.millrace.client.SuperUsers;
 import io.millrace.formats.registry.RegistryClient;
-import io.millrace.migration.admin.RequestRetries;
-import io.millrace.migration.admin.ResourceReader;
-import io.millrace.migration.admin.SuperUsers;
-import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.protocol.operation.OperationType;
-import io.millrace.protocol.operation.TeamsReport;
-import io.millrace.protocol.operation.UserGroupsReport;
 import io.millrace.registry.state.CompatibilityLevel;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package io.millrace.cli.apply.cluster;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
 import io.millrace.cli.apply.plan.ForeignTopics;
 import io.millrace.cli.apply.plan.Prefixes;
@@ -10,9 +10,9 @@ import io.millrace.cli.apply.plan.Resources.TopicSpec;
 import io.millrace.cli.apply.plan.Section;
 import io.millrace.cli.apply.plan.SettingText;
 import io.millrace.cli.group.QueueSetup;
+import io.millrace.client.Pieces;
+import io.millrace.client.ResourceReader;
 import io.millrace.metadata.InternalTopics;
-import io.millrace.migration.admin.Pieces;
-import io.millrace.migration.admin.ResourceReader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.millrace.cli.apply.cluster;
 
-import static io.millrace.migration.admin.AdminResponses.await;
+import static io.millrace.client.AdminResponses.await;
 
 import io.millrace.api.admin.CheckPasswordsCall;
 import io.millrace.api.admin.CheckPasswordsCall.Candidate;
 import io.millrace.api.admin.CheckPasswordsCall.Result;
 import io.millrace.cli.apply.plan.Resources;
-import io.millrace.migration.admin.Pieces;
-import io.millrace.migration.records.ClusterAdmin;
+import io.millrace.client.ClusterAdmin;
+import io.millrace.client.Pieces;
 import io.millrace.security.sasl.Passwords;
 import java.util.Base64;
 import java.util.HashMap;

@@ -1,0 +1,122 @@
+package io.millrace.queues.handlers;
+
+import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.Futures;
+import io.millrace.broker.api.RequestContext;
+import io.millrace.coordinator.group.record.ShareStateTopic;
+import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.coordinator.share.ShareStateRequest;
+import io.millrace.coordinator.share.ShareStateResult;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponsePartition;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponseTopic;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * AlterShareGroupOffsets, version 0: sets where a share group without members starts to read (KIP-932). Creates the
+ * group if it does not exist.
+ */
+public record AlterShareGroupOffsetsHandler(ShareGroupOffsets offsets)
+        implements ApiHandler<AlterShareGroupOffsetsRequestData> {
+    @Override
+    public Class<AlterShareGroupOffsetsRequestData> requestType() {
+        return AlterShareGroupOffsetsRequestData.class;
+    }
+
+    @Override
+    public CompletionStage<AlterShareGroupOffsetsResponseData> handle(
+            RequestContext context, AlterShareGroupOffsetsRequestData request) {
+        String groupId = request.groupId();
+        ClusterImage image = offsets.image().get();
+        List<ShareStateTopic> known = request.topics().stream()
+                .map(topic -> known(image.topics().get(topic.topicName()), topic))
+                .filter(topic -> !topic.partitions().isEmpty())
+                .toList();
+        if (groupId == null || groupId.isEmpty()) {
+            return CompletableFuture.completedFuture(error(Errors.INVALID_GROUP_ID));
+        }
+        return offsets.groups()
+                .changeSharePartitions(groupId, known, Set.of())
+                .thenCompose(changed -> changed.error() == Errors.NONE || known.isEmpty()
+                        ? Futures.collect(request.topics().stream()
+                                        .map(topic ->
+                                                alter(groupId, image.topics().get(topic.topicName()), topic))
+                                        .toList())
+                                .thenApply(AlterShareGroupOffsetsHandler::response)
+                        : CompletableFuture.completedFuture(error(changed.error())));
+    }
+
+    private static AlterShareGroupOffsetsResponseData error(Errors error) {
+        return new AlterShareGroupOffsetsResponseData()
+                .setErrorCode(error.code())
+                .setErrorMessage(error.message());
+    }
+
+    private static AlterShareGroupOffsetsResponseData response(List<AlterShareGroupOffsetsResponseTopic> topics) {
+        AlterShareGroupOffsetsResponseData response = new AlterShareGroupOffsetsResponseData();
+        topics.forEach(response.responses()::add);
+        return response;
+    }
+
+    private static boolean exists(@Nullable TopicImage topic, int partition) {
+        return topic != null && topic.hasPartition(partition);
+    }
+
+    private static ShareStateTopic known(@Nullable TopicImage image, AlterShareGroupOffsetsRequestTopic topic) {
+        return image == null
+                ? new ShareStateTopic(Uuid.ZERO_UUID, topic.topicName(), List.of())
+                : new ShareStateTopic(
+                        image.id(),
+                        topic.topicName(),
+                        topic.partitions().stream()
+                                .map(AlterShareGroupOffsetsRequestPartition::partitionIndex)
+                                .filter(index -> exists(image, index))
+                                .sorted()
+                                .distinct()
+                                .toList());
+    }
+
+    private CompletableFuture<AlterShareGroupOffsetsResponseTopic> alter(
+            String groupId, @Nullable TopicImage image, AlterShareGroupOffsetsRequestTopic topic) {
+        List<CompletableFuture<AlterShareGroupOffsetsResponsePartition>> partitions = new ArrayList<>();
+        for (AlterShareGroupOffsetsRequestPartition partition : topic.partitions()) {
+            int index = partition.partitionIndex();
+            CompletableFuture<Errors> result = image != null && exists(image, index)
+                    ? alter(new SharePartitionKey(groupId, image.id(), index), partition.startOffset())
+                    : CompletableFuture.completedFuture(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+            partitions.add(result.thenApply(error -> new AlterShareGroupOffsetsResponsePartition()
+                    .setPartitionIndex(index)
+                    .setErrorCode(error.code())
+                    .setErrorMessage(error.message())));
+        }
+        return Futures.collect(partitions)
+                .thenApply(results -> new AlterShareGroupOffsetsResponseTopic()
+                        .setTopicName(topic.topicName())
+                        .setTopicId(image == null ? Uuid.ZERO_UUID : image.id())
+                        .setPartitions(results));
+    }
+
+    /** The higher state epoch keeps a leader that still knows the earlier state from writing it. */
+    private CompletableFuture<Errors> alter(SharePartitionKey key, long startOffset) {
+        return offsets.states()
+                .submit(new ShareStateRequest.Summarize(key))
+                .thenCompose(before -> before.error() == Errors.NONE
+                        ? offsets.states()
+                                .submit(new ShareStateRequest.Initialize(
+                                        key, before.state().stateEpoch() + 1, startOffset))
+                        : CompletableFuture.completedFuture(before))
+                .thenApply(ShareStateResult::error);
+    }
+}

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The default of min.insync.replicas in clusters that were created at feature level 9 or later: 2 for a partition with three
- * or more replicas, otherwise 1. Pure.
+ * The default of min.insync.replicas: 2 for a partition with three or more replicas, otherwise 1. A cluster that was created below feature
+ * level 9 gets it with its migration, or with {@link FeatureLevel#TYPED_STATE}. Pure.
  *
  * <p>Two kinds of marks are in the cluster state. One marks such a
  * cluster. The other marks a broker whose file has the value 1: it commits records alone, so elections must not count on a second copy.
@@ -63,7 +63,7 @@ public final class MinInSyncDefault {
                 .filter(id -> !image.brokers().containsKey(id) || (id == brokerId && !hasOneInFile))
                 .sorted()
                 .forEach(id -> changes.add(marks.remove(id)));
-        if (hasOneInFile && isUsedBy(image) && !image.state().has(marks, brokerId)) {
+        if (hasOneInFile && !image.state().has(marks, brokerId)) {
             changes.add(marks.set(brokerId, true));
         }
         return changes.isEmpty() ? Optional.empty() : Optional.of(new ChangeState(changes));

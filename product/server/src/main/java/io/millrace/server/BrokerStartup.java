@@ -425,7 +425,8 @@ final class BrokerStartup {
         }
         List<Endpoint> endpoints = network.listeners().advertised();
         boolean isRestart = metadata.log().image().brokers().containsKey(metadata.brokerId());
-        ClusterMigration.deactivateSuperGroups(metadata.log(), metadata.brokerId(), AclSettings.of(values).superUsers());
+        ClusterMigration.deactivateSuperGroups(
+                metadata.log(), metadata.brokerId(), AclSettings.of(values).superUsers());
         metadata.node().register(endpoints, storage.logDirs());
         storage.logDirs().reconcile(metadata.node().identity(), metadata.node().isMember());
         AdminUserBootstrap.Commands commands = command -> StartupWait.applyUntilConfirmed(metadata.log(), command);

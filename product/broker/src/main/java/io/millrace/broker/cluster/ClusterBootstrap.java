@@ -251,9 +251,7 @@ record ClusterBootstrap(NodeSettings settings, PeerConnectionRouter router, Stri
             LOG.info(
                     "Waiting for an active controller, which needs a majority of the voters {}. If all other brokers have changed"
                             + " their addresses, start this one with --join and a new address",
-                    members.stream()
-                            .map(QuorumMember::address)
-                            .toList());
+                    members.stream().map(QuorumMember::address).toList());
         } else {
             LOG.info("Waiting for the active controller to connect to this broker at {}", address);
         }

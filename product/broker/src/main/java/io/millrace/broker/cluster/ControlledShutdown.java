@@ -132,8 +132,7 @@ record ControlledShutdown(
     }
 
     private boolean isOneOfTwoVoters() {
-        List<QuorumMember> voters =
-                membership.members();
+        List<QuorumMember> voters = membership.members();
         return voters.size() == 2
                 && voters.stream().anyMatch(voter -> voter.peer().startsWith(brokerId + "."));
     }

@@ -107,9 +107,8 @@ final class MemberMode implements ClusterMode {
         if (eligible.size() <= 2 || eligible.stream().noneMatch(broker -> broker.id() == identity.brokerId())) {
             return false;
         }
-        List<String> voters = quorum.membership().members().stream()
-                .map(QuorumMember::peer)
-                .toList();
+        List<String> voters =
+                quorum.membership().members().stream().map(QuorumMember::peer).toList();
         return voters.contains(RatisSettings.peerId(identity))
                 ? quorum.membership().isChanging()
                 : voters.size()

@@ -59,8 +59,7 @@ public final class MissingLogDirs {
         if (self == null) {
             return false;
         }
-        List<DirectoryAssignment> lost =
-                lost(image, stored, brokerId);
+        List<DirectoryAssignment> lost = lost(image, stored, brokerId);
         if (!lost.isEmpty()) {
             LOG.warn("A log directory is missing. These replicas are fetched from other brokers: {}", lost);
             StartupWait.applyUntilConfirmed(metadata, new AssignDirectories(brokerId, self.epoch(), lost));
@@ -68,8 +67,7 @@ public final class MissingLogDirs {
         return true;
     }
 
-    private static List<DirectoryAssignment> lost(
-            ClusterImage image, Set<TopicIdPartition> stored, int brokerId) {
+    private static List<DirectoryAssignment> lost(ClusterImage image, Set<TopicIdPartition> stored, int brokerId) {
         // A log has another name, or a former id, if this broker has missed a deletion or a restoration.
         Set<TopicIdPartition> present = stored.stream()
                 .map(log -> KeptTopicName.of(image.deleted().currentId(log.topicId()), log.partition()))

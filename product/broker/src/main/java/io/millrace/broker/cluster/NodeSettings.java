@@ -53,6 +53,11 @@ public record NodeSettings(
 
     /** The command that admits this broker to its cluster. A cluster that an older program runs at a lower level refuses it. */
     AdmitBroker admission(int id, Uuid directory, String address) {
-        return new AdmitBroker(id, directory, address, rack.orElse(null), new FeatureLevelRange(FeatureLevel.OLDEST, FeatureLevel.LATEST));
+        return new AdmitBroker(
+                id,
+                directory,
+                address,
+                rack.orElse(null),
+                new FeatureLevelRange(FeatureLevel.OLDEST, FeatureLevel.LATEST));
     }
 }

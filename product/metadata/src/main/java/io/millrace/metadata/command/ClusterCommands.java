@@ -92,17 +92,21 @@ final class ClusterCommands {
                                 + broker.featureLevels().latest() + ". Upgrade it first");
             }
         }
-        return atLevel(image, level).done();
+        ImageBuilder next = atLevel(image, level);
+        // Only from this level on have all brokers announced the value in their files.
+        return (level >= FeatureLevel.TYPED_STATE ? withMinInSyncDefault(next) : next).done();
     }
 
-    /** No partition changes: at the former default of 1, only those without an in-sync replica have eligible ones, which stay so. */
     static Applied migrate(ClusterImage image, MigrateCluster command) {
         if (image.featureLevel() >= command.level()) {
             return new Applied(image, new CommandResult.Done());
         }
-        return atLevel(image, command.level())
-                .state(StateParts.MIN_IN_SYNC_BY_REPLICAS.set(Single.KEY, true))
-                .done();
+        return withMinInSyncDefault(atLevel(image, command.level())).done();
+    }
+
+    /** No partition changes: at the former default of 1, only those without an in-sync replica have eligible ones, which stay so. */
+    private static ImageBuilder withMinInSyncDefault(ImageBuilder next) {
+        return next.state(StateParts.MIN_IN_SYNC_BY_REPLICAS.set(Single.KEY, true));
     }
 
     private static ImageBuilder atLevel(ClusterImage image, int level) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ElectionSettings;
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AlterReassignments;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
@@ -102,13 +103,22 @@ class MinInSyncDefaultTest {
     }
 
     @Test
-    void staysOneInAnUpgradedCluster() {
+    void staysOneInAnOlderClusterUntilAllBrokersHaveAnnouncedTheirFiles() {
         SinglePartitionCluster older = new SinglePartitionCluster();
         older.apply(new CreateCluster(new Uuid(1, 1), LegacyLevel.TIERED_STORAGE));
         cluster.image().brokers().values().forEach(broker -> older.apply(new RegisterBroker(broker)));
         older.apply(new RaiseFeatureLevel(LegacyLevel.DISK_FAULTS));
 
         assertMinimum(older.topic(0, 1, 2), plain, 1);
-        assertThat(broker(Map.of(KEY, "1")).announceMinInSync(older.image())).isEmpty();
+
+        older.apply(new RaiseFeatureLevel(FeatureLevel.OLDEST));
+        EffectiveConfig withOne = broker(Map.of(KEY, "1"));
+        older.apply(withOne.announceMinInSync(older.image()).orElseThrow());
+        assertMinimum(older, plain, 1);
+
+        older.apply(new RaiseFeatureLevel(FeatureLevel.TYPED_STATE));
+        assertMinimum(older, withOne, 1);
+        older.apply(plain.announceMinInSync(older.image()).orElseThrow());
+        assertMinimum(older, plain, 2);
     }
 }

@@ -7,30 +7,30 @@ import static org.awaitility.Awaitility.await;
 import io.millrace.broker.cluster.join.PeerConnectionRouter;
 import io.millrace.broker.cluster.upgrade.ClusterMigration;
 import io.millrace.broker.slow.WorkSources;
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.BrokerRegistration.Endpoint;
+import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
-import io.millrace.metadata.MinInSyncDefault;
-import io.millrace.metadata.controller.ControllerTasks;
-import io.millrace.metadata.controller.MoveScheduler;
-import io.millrace.metadata.load.LoadReport;
-import io.millrace.quorum.ratis.RatisSettings;
-import io.millrace.metadata.slow.DemotionPolicy;
-import io.millrace.network.NetworkConfig;
-import io.millrace.network.NetworkServer;
-import io.millrace.system.BlockingPool;
-import io.millrace.quorum.ratis.state.QuorumMember;
-import io.millrace.metadata.access.UserGroups;
-import io.millrace.metadata.command.SuperGroupsInFiles;
-import io.millrace.quorum.local.LocalMetadataLog;
-import io.millrace.quorum.local.NodeIdentity;
-import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.FeatureLevelRange;
-import io.millrace.metadata.BrokerState;
-import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.MetadataCommand.ChangeVoterEligibility;
 import io.millrace.metadata.MetadataCommand.CreateAcls;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
+import io.millrace.metadata.MinInSyncDefault;
+import io.millrace.metadata.access.UserGroups;
+import io.millrace.metadata.command.SuperGroupsInFiles;
+import io.millrace.metadata.controller.ControllerTasks;
+import io.millrace.metadata.controller.MoveScheduler;
+import io.millrace.metadata.load.LoadReport;
+import io.millrace.metadata.slow.DemotionPolicy;
+import io.millrace.network.NetworkConfig;
+import io.millrace.network.NetworkServer;
+import io.millrace.quorum.local.LocalMetadataLog;
+import io.millrace.quorum.local.NodeIdentity;
+import io.millrace.quorum.ratis.RatisSettings;
+import io.millrace.quorum.ratis.state.QuorumMember;
+import io.millrace.system.BlockingPool;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -188,15 +188,19 @@ class ClusterMigrationTest {
     @Test
     void migratesAStandaloneBrokerAndKeepsGroupsOfItsFileInactive() throws Exception {
         Broker alone = new Broker("alone");
-        Uuid cluster = NodeIdentity.readOrCreate(alone.meta(), OptionalInt.empty()).clusterId();
+        Uuid cluster =
+                NodeIdentity.readOrCreate(alone.meta(), OptionalInt.empty()).clusterId();
         try (var old = LocalMetadataLog.open(alone.meta())) {
             var levels = new FeatureLevelRange(0, 6);
             old.submit(new CreateCluster(cluster, 6)).get();
-            old.submit(new RegisterBroker(new BrokerRegistration(0, Uuid.randomUuid(), 0, List.of(), null, levels, List.of(), BrokerState.UNFENCED))).get();
+            old.submit(new RegisterBroker(new BrokerRegistration(
+                            0, Uuid.randomUuid(), 0, List.of(), null, levels, List.of(), BrokerState.UNFENCED)))
+                    .get();
         }
         Map<String, String> before = contents(alone.meta());
 
-        try (var metadata = ClusterNode.openStandalone(alone.settings(), alone.router).metadata()) {
+        try (var metadata =
+                ClusterNode.openStandalone(alone.settings(), alone.router).metadata()) {
             assertThat(metadata.image().featureLevel()).isEqualTo(FeatureLevel.OLDEST);
             assertThat(contents(alone.copy())).isEqualTo(before);
 
@@ -208,8 +212,10 @@ class ClusterMigrationTest {
 
             var topic = new ResourcePattern(ResourceType.TOPIC, "t", PatternType.LITERAL);
             var read = new AccessControlEntry("Group:new", "*", AclOperation.READ, AclPermissionType.ALLOW);
-            metadata.submit(new CreateAcls(List.of(new AclBinding(topic, read)))).get();
-            assertThatThrownBy(() -> ClusterMigration.deactivateSuperGroups(metadata, 0, Set.of(UserGroups.principal("new"))))
+            metadata.submit(new CreateAcls(List.of(new AclBinding(topic, read))))
+                    .get();
+            assertThatThrownBy(() ->
+                            ClusterMigration.deactivateSuperGroups(metadata, 0, Set.of(UserGroups.principal("new"))))
                     .hasMessageContaining("would get full access");
         }
     }
@@ -226,7 +232,8 @@ class ClusterMigrationTest {
     /** Witnesses come first: no crash leaves one that is newer than its log. */
     private static List<Path> files(Path root) throws IOException {
         try (Stream<Path> files = Files.walk(root)) {
-            return files.filter(file -> Files.isRegularFile(file) && !file.toString().endsWith("lock"))
+            return files.filter(file ->
+                            Files.isRegularFile(file) && !file.toString().endsWith("lock"))
                     .sorted(Comparator.comparing(file -> !file.toString().endsWith("witness")))
                     .toList();
         }
@@ -244,7 +251,8 @@ class ClusterMigrationTest {
 
         Broker(String name) throws IOException {
             data = directory.resolve(name);
-            port = server.listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, null).getPort();
+            port = server.listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, null)
+                    .getPort();
             brokers.add(this);
         }
 
@@ -258,7 +266,10 @@ class ClusterMigrationTest {
 
         Path file(String name) throws IOException {
             try (Stream<Path> groups = Files.list(meta().resolve("ratis"))) {
-                Path current = groups.map(group -> group.resolve("current")).filter(Files::exists).findFirst().orElseThrow();
+                Path current = groups.map(group -> group.resolve("current"))
+                        .filter(Files::exists)
+                        .findFirst()
+                        .orElseThrow();
                 return current.endsWith(name) ? current : current.resolve(name);
             }
         }
@@ -266,14 +277,16 @@ class ClusterMigrationTest {
         /** The one copy of the metadata directory. */
         Path copy() throws IOException {
             try (Stream<Path> files = Files.list(data)) {
-                List<Path> copies = files.filter(file -> file.toString().contains(COPY)).toList();
+                List<Path> copies =
+                        files.filter(file -> file.toString().contains(COPY)).toList();
                 assertThat(copies).hasSize(1);
                 return copies.getFirst().resolve("meta");
             }
         }
 
         NodeSettings settings() {
-            var controller = new ControllerTasks.Settings(LIMIT.toNanos(), false, Long.MAX_VALUE, MoveScheduler.Settings.DISABLED);
+            var controller = new ControllerTasks.Settings(
+                    LIMIT.toNanos(), false, Long.MAX_VALUE, MoveScheduler.Settings.DISABLED);
             return new NodeSettings(
                     meta(),
                     OptionalInt.empty(),

@@ -54,9 +54,7 @@ final class ConfirmedPositions implements PeerNetwork.PositionCheck {
     public PositionVerdict judge(String peer, PeerPosition stated, PeerPosition confirmed) {
         PeerPosition own = own();
         QuorumView view = role.get().view();
-        Set<String> voters = view.members().stream()
-                .map(QuorumMember::peer)
-                .collect(Collectors.toSet());
+        Set<String> voters = view.members().stream().map(QuorumMember::peer).collect(Collectors.toSet());
         PositionVerdict verdict;
         synchronized (olderCopies) {
             verdict = olderCopies.judge(

@@ -1,8 +1,8 @@
 package io.millrace.quorum.ratis;
 
-import io.millrace.system.DurableFiles;
 import io.millrace.quorum.local.CorruptMetadataException;
 import io.millrace.system.Crc32c;
+import io.millrace.system.DurableFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -61,7 +61,9 @@ final class FormerListeners {
     private static LogEntryProto withoutListeners(LogEntryProto entry) {
         return hasListeners(entry)
                 ? entry.toBuilder()
-                        .setConfigurationEntry(entry.getConfigurationEntry().toBuilder().clearListeners().clearOldListeners())
+                        .setConfigurationEntry(entry.getConfigurationEntry().toBuilder()
+                                .clearListeners()
+                                .clearOldListeners())
                         .build()
                 : entry;
     }

@@ -35,8 +35,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     private volatile AppliedState applied = AppliedState.NONE;
     private volatile PeerPosition loaded = PeerPosition.NONE;
 
-    MetadataStateMachine(
-            AppliedStateListener listener, DurableFileNames names, VoterWitness witness) {
+    MetadataStateMachine(AppliedStateListener listener, DurableFileNames names, VoterWitness witness) {
         this.witness = witness;
         this.listener = listener;
         this.names = names;

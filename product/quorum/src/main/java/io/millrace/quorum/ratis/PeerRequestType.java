@@ -13,7 +13,7 @@ enum PeerRequestType {
     TRANSFER_LEADERSHIP(7),
     /** For the {@link ControllerRequestHandler}. */
     CONTROLLER(8),
-    /** An observer's request for committed entries. From feature level 7 on, as is the next. */
+    /** An observer's request for committed entries. */
     FETCH(9),
     /** The leader's request that an observer fetches from it. */
     ANNOUNCE(10);

@@ -46,8 +46,7 @@ public final class QuorumMembership {
     /** False if one voter decides alone, and no change is under way. */
     public boolean mayHaveSeveralVoters() {
         QuorumView view = node.view();
-        return view.changing()
-                || view.members().size() != 1;
+        return view.changing() || view.members().size() != 1;
     }
 
     /** Sets the current address of a peer. The Raft configuration keeps the old one, because Ratis ignores changes of addresses. */
@@ -121,16 +120,14 @@ public final class QuorumMembership {
     }
 
     private static List<RaftPeer> raftPeers(List<QuorumMember> members) {
-        return members.stream()
-                .map(QuorumMembership::raftPeer)
-                .toList();
+        return members.stream().map(QuorumMembership::raftPeer).toList();
     }
 
     static RaftPeer raftPeer(QuorumMember member) {
         return RaftPeer.newBuilder()
                 .setId(member.peer())
                 .setAddress(member.address())
-.setStartupRole(RaftPeerRole.FOLLOWER)
+                .setStartupRole(RaftPeerRole.FOLLOWER)
                 .build();
     }
 

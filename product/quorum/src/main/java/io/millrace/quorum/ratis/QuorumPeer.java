@@ -139,9 +139,9 @@ final class QuorumPeer implements Closeable {
         role.raft().ifPresent(node -> node.tick(nowNanos));
         absence.update(view, applied.get().term(), role.timeouts().areRequestsSlow(), nowNanos)
                 .ifPresent(LOG::warn);
-                    Map<String, String> brokers = QuorumMember.addresses(applied.get().image());
-            feed.tick(brokers.keySet(), role.leader(), nowNanos);
-            leading().ifPresentOrElse(leader -> observers.tick(brokers, leader), observers::reset);
+        Map<String, String> brokers = QuorumMember.addresses(applied.get().image());
+        feed.tick(brokers.keySet(), role.leader(), nowNanos);
+        leading().ifPresentOrElse(leader -> observers.tick(brokers, leader), observers::reset);
         return isAtRest(view);
     }
 
@@ -150,8 +150,7 @@ final class QuorumPeer implements Closeable {
         AppliedState state = applied.get();
         boolean hasController = view.leader().isPresent() && state.term() >= view.term() && !view.changing();
         boolean leadsOthersThanVoters = view.isLedBy(self)
-                && state.image().members().size()
-                        != view.members().size();
+                && state.image().members().size() != view.members().size();
         return hasController
                 && !leadsOthersThanVoters
                 && !feed.hasWaitingFetches()

@@ -99,13 +99,8 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
         DurableFileNames names =
                 new DurableFileNames(RatisProperties.group(settings.metaDirectory(), cluster), flusher);
         machine = new MetadataStateMachine(listener, names, witness);
-        PeerRpcFactory.Dependencies dependencies = new PeerRpcFactory.Dependencies(
-                network,
-                timing.call(),
-                timeouts,
-                elections.first(),
-                appenders,
-                names);
+        PeerRpcFactory.Dependencies dependencies =
+                new PeerRpcFactory.Dependencies(network, timing.call(), timeouts, elections.first(), appenders, names);
         server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(RaftGroup.valueOf(group(cluster)))
@@ -192,9 +187,7 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
                 .sorted(Comparator.comparing(QuorumMember::peer))
                 .toList();
         boolean isAdding = appenders.running().stream()
-                .anyMatch(appender ->
-                        configuration.getPeer(appender.getFollowerId(), RaftPeerRole.FOLLOWER)
-                                == null);
+                .anyMatch(appender -> configuration.getPeer(appender.getFollowerId(), RaftPeerRole.FOLLOWER) == null);
         boolean isUncommitted = isLeader() && configuration.getLogEntryIndex() > committedIndex();
         return new QuorumView(
                 leader(),

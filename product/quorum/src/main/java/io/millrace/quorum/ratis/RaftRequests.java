@@ -76,7 +76,7 @@ final class RaftRequests {
      */
     private RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         completeStart(request.getServerRequest());
-RequestVoteReplyProto reply = raft.requestVote(request);
+        RequestVoteReplyProto reply = raft.requestVote(request);
         if (!request.getPreVote()) {
             names.flush();
             if (reply.getServerReply().getSuccess()) {
@@ -140,7 +140,7 @@ RequestVoteReplyProto reply = raft.requestVote(request);
             }
         }
         AppendEntriesReplyProto reply = raft.appendEntries(withoutTermZero(request));
-if (!entries.isEmpty() && reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
+        if (!entries.isEmpty() && reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
             witness.confirm(
                     entries.getLast().getTerm(),
                     Math.min(entries.getLast().getIndex(), division.getRaftLog().getFlushIndex()));

@@ -2,8 +2,8 @@ package io.millrace.quorum.ratis;
 
 import io.millrace.metadata.UnsupportedFeatureLevelException;
 import io.millrace.metadata.codec.MetadataFormatException;
-import io.millrace.quorum.ratis.state.AppliedState;
 import io.millrace.quorum.local.CorruptMetadataException;
+import io.millrace.quorum.ratis.state.AppliedState;
 import io.millrace.quorum.ratis.state.QuorumLogState;
 import io.millrace.quorum.ratis.state.SnapshotFormatV1;
 import io.millrace.system.DurableFiles;

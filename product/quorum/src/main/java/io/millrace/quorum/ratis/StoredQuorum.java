@@ -1,8 +1,8 @@
 package io.millrace.quorum.ratis;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.quorum.ratis.state.AppliedState;
 import io.millrace.quorum.ratis.observer.ObserverLog;
+import io.millrace.quorum.ratis.state.AppliedState;
 import io.millrace.quorum.ratis.state.QuorumEntryCodec;
 import io.millrace.quorum.ratis.state.QuorumLogState;
 import java.io.Closeable;
@@ -22,7 +22,8 @@ public final class StoredQuorum {
     /** Returns the last image in the files, or an earlier one that has reached this feature level. */
     public static ClusterImage readUpToLevel(Path metaDirectory, Uuid cluster, int level) throws IOException {
         Path group = RatisProperties.group(metaDirectory, cluster);
-        return read(metaDirectory, group, image -> image.featureLevel() >= level).image();
+        return read(metaDirectory, group, image -> image.featureLevel() >= level)
+                .image();
     }
 
     /** Keeps other processes from changing the files, until the result is closed. */
@@ -63,7 +64,8 @@ public final class StoredQuorum {
 
     private static AppliedState apply(QuorumLogState state, LogEntryProto entry) {
         byte[] bytes = entry.getStateMachineLogEntry().getLogData().toByteArray();
-        QuorumLogState after = state.apply(QuorumEntryCodec.decode(bytes), entry.getTerm()).after();
+        QuorumLogState after =
+                state.apply(QuorumEntryCodec.decode(bytes), entry.getTerm()).after();
         return new AppliedState(after, entry.getTerm(), entry.getIndex());
     }
 }

@@ -85,7 +85,7 @@ class QuorumTest {
     }
 
     private List<QuorumMember> voters() {
- return group.log(group.leader()).membership().members();
+        return group.log(group.leader()).membership().members();
     }
 
     @Test

@@ -4,7 +4,6 @@ import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import org.apache.kafka.common.config.ConfigResource;
 import io.millrace.compat.BrokerUnderTest;
 import io.millrace.compat.Checkout;
 import io.millrace.compat.ForkedCommand;
@@ -35,6 +34,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.resource.PatternType;
@@ -278,7 +278,8 @@ class ReleasedDataIT {
             assertThat(done(admin.describeConfigs(List.of(orders)).all()).values())
                     .extracting(config -> config.get("min.insync.replicas").value())
                     .containsExactly("2");
-            assertThat(done(admin.describeMetadataQuorum().quorumInfo()).observers()).hasSize(1);
+            assertThat(done(admin.describeMetadataQuorum().quorumInfo()).observers())
+                    .hasSize(1);
         }
     }
 

@@ -30,20 +30,20 @@ public record IdentityProbe(Uuid process, Uuid directory) {
 
     /** Empty if nothing answers. Blocks. */
     public static Optional<IdentityProbe> ask(Supplier<Socket> sockets, String address) {
-            try (Socket socket = sockets.get()) {
-                socket.connect(HostAddresses.OF_PROCESS.resolve(address), TIMEOUT_MS);
-                socket.setSoTimeout(TIMEOUT_MS);
-                DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
-                out.writeLong(MAGIC);
-                out.flush();
-                DataInputStream in = new DataInputStream(socket.getInputStream());
-                if (in.readLong() == MAGIC) {
-                    Uuid process = new Uuid(in.readLong(), in.readLong());
-                    return Optional.of(new IdentityProbe(process, new Uuid(in.readLong(), in.readLong())));
-                }
-            } catch (IOException e) {
-                LOG.debug("{} does not say which broker it is", address, e);
+        try (Socket socket = sockets.get()) {
+            socket.connect(HostAddresses.OF_PROCESS.resolve(address), TIMEOUT_MS);
+            socket.setSoTimeout(TIMEOUT_MS);
+            DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
+            out.writeLong(MAGIC);
+            out.flush();
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            if (in.readLong() == MAGIC) {
+                Uuid process = new Uuid(in.readLong(), in.readLong());
+                return Optional.of(new IdentityProbe(process, new Uuid(in.readLong(), in.readLong())));
             }
+        } catch (IOException e) {
+            LOG.debug("{} does not say which broker it is", address, e);
+        }
         return Optional.empty();
     }
 

@@ -1,9 +1,9 @@
 package io.millrace.broker.cluster.join;
 
 import io.millrace.metadata.FeatureLevelRange;
-import io.millrace.system.HostAddresses;
-import io.millrace.protocol.RequestFrame;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
+import io.millrace.protocol.RequestFrame;
+import io.millrace.system.HostAddresses;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -76,9 +76,15 @@ public final class VersionProbe {
         var metadata = new MetadataResponseData();
         try (Socket socket = sockets.get()) {
             connect(socket, address);
-            var software = new ApiVersionsRequestData().setClientSoftwareName(NAME).setClientSoftwareVersion("2");
+            var software =
+                    new ApiVersionsRequestData().setClientSoftwareName(NAME).setClientSoftwareVersion("2");
             exchange(socket, ApiKeys.API_VERSIONS, API_VERSIONS_VERSION, software, versions);
-            exchange(socket, ApiKeys.METADATA, METADATA_VERSION, new MetadataRequestData().setTopics(List.of()), metadata);
+            exchange(
+                    socket,
+                    ApiKeys.METADATA,
+                    METADATA_VERSION,
+                    new MetadataRequestData().setTopics(List.of()),
+                    metadata);
         } catch (IOException e) {
             LOG.debug("{} does not describe its cluster", address, e);
             return Optional.empty();
@@ -94,7 +100,8 @@ public final class VersionProbe {
 
     private static void exchange(Socket socket, ApiKeys key, short version, ApiMessage request, ApiMessage response)
             throws IOException {
-        socket.getOutputStream().write(RequestFrame.encode(key, version, 0, NAME, null, request).array());
+        socket.getOutputStream()
+                .write(RequestFrame.encode(key, version, 0, NAME, null, request).array());
         socket.getOutputStream().flush();
         DataInputStream in = new DataInputStream(socket.getInputStream());
         int size = in.readInt();

@@ -1,7 +1,7 @@
 package io.millrace.broker.cluster.upgrade;
 
-import io.millrace.system.DurableFiles;
 import io.millrace.quorum.witness.MetadataWitness;
+import io.millrace.system.DurableFiles;
 import io.millrace.system.PosixFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +32,8 @@ final class MetadataCopy {
         Path copy = metaDirectory.toAbsolutePath().resolveSibling(NAME + '-' + version);
         if (!Files.isDirectory(copy)) {
             write(metaDirectory, copy);
-            LOG.info("Copied the metadata to {} before its migration. Delete the copy when the cluster runs well", copy);
+            LOG.info(
+                    "Copied the metadata to {} before its migration. Delete the copy when the cluster runs well", copy);
         }
         DurableFiles.flush(copy.resolveSibling(""));
     }
@@ -51,7 +52,8 @@ final class MetadataCopy {
         } catch (IOException e) {
             var failure = new IOException(
                     "Cannot copy the metadata to " + copy + " before its migration: " + e.getMessage()
-                            + ". The metadata is unchanged. Make room for a copy of " + metaDirectory + ", and start the broker again",
+                            + ". The metadata is unchanged. Make room for a copy of " + metaDirectory
+                            + ", and start the broker again",
                     e);
             try {
                 Utils.delete(incomplete.toFile());

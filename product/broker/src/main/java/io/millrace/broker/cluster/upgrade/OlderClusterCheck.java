@@ -1,9 +1,9 @@
 package io.millrace.broker.cluster.upgrade;
 
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.broker.cluster.join.StartupWait;
-import io.millrace.system.BlockingPool;
 import io.millrace.broker.cluster.join.VersionProbe.OlderBroker;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.system.BlockingPool;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,7 +24,9 @@ record OlderClusterCheck(Function<String, Optional<OlderBroker>> probe) {
     /** For a member whose own metadata is below that level. Only a broker that serves a higher level shows that the metadata is outdated. */
     void requireNoneInCluster(Uuid cluster, Collection<String> addresses) throws IOException {
         List<OlderBroker> older = find(addresses).stream()
-                .filter(broker -> broker.cluster().map(served -> served.id().equals(cluster.toString())).orElse(true))
+                .filter(broker -> broker.cluster()
+                        .map(served -> served.id().equals(cluster.toString()))
+                        .orElse(true))
                 .toList();
         if (older.stream().allMatch(broker -> broker.cluster().isEmpty() || servesOldLevel(broker))) {
             refuse(older);
@@ -33,11 +35,15 @@ record OlderClusterCheck(Function<String, Optional<OlderBroker>> probe) {
 
     /** For a broker that knows nothing of its cluster. An older broker that does not serve clients yet refuses the admission later. */
     void requireNoneToJoin(Collection<String> addresses) throws IOException {
-        refuse(find(addresses).stream().filter(OlderClusterCheck::servesOldLevel).toList());
+        refuse(find(addresses).stream()
+                .filter(OlderClusterCheck::servesOldLevel)
+                .toList());
     }
 
     private static boolean servesOldLevel(OlderBroker broker) {
-        return broker.cluster().filter(served -> served.featureLevel() < FeatureLevel.OLDEST).isPresent();
+        return broker.cluster()
+                .filter(served -> served.featureLevel() < FeatureLevel.OLDEST)
+                .isPresent();
     }
 
     private List<OlderBroker> find(Collection<String> addresses) throws IOException {

@@ -21,7 +21,9 @@ class OlderClusterCheckTest {
     }
 
     private static OlderClusterCheck beside(OlderBroker... running) {
-        return new OlderClusterCheck(address -> Stream.of(running).filter(broker -> broker.address().equals(address)).findAny());
+        return new OlderClusterCheck(address -> Stream.of(running)
+                .filter(broker -> broker.address().equals(address))
+                .findAny());
     }
 
     @Test

@@ -257,8 +257,8 @@ public final class TopicConfigs {
         return List.of(
                 key(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, INT, "1", ValidValues.atLeast(1))
                         .doc("Minimum number of in-sync replicas for records with acks=all. If it is set nowhere, a"
-                                + " partition with three or more replicas needs 2, except in clusters that were created below"
-                                + " feature level 9.")
+                                + " partition with three or more replicas needs 2, except in some upgraded clusters below"
+                                + " feature level 12.")
                         .from("min.insync.replicas"),
                 key(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, BOOLEAN, "false", ValidValues.any())
                         .doc("Allows a replica that is not in sync to become leader if no other can; records are"

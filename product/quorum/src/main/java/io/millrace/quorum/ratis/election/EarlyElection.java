@@ -19,10 +19,8 @@ public record EarlyElection(String self, Predicate<String> hasStopped, Predicate
                 || view.leader().filter(hasStopped).isEmpty()) {
             return false;
         }
-        List<String> voters = view.members().stream()
-                .map(QuorumMember::peer)
-                .sorted()
-                .toList();
+        List<String> voters =
+                view.members().stream().map(QuorumMember::peer).sorted().toList();
         List<String> remaining = voters.stream()
                 .filter(peer -> peer.equals(self) || !hasStopped.test(peer))
                 .toList();

@@ -23,8 +23,7 @@ public record QuorumView(Optional<String> leader, long term, List<QuorumMember> 
     }
 
     public boolean hasVoter(String peer) {
-        return members.stream()
-                .anyMatch(member -> member.peer().equals(peer));
+        return members.stream().anyMatch(member -> member.peer().equals(peer));
     }
 
     public QuorumView withoutLeader() {

@@ -96,10 +96,7 @@ public final class VoterPlan {
     }
 
     private Optional<List<QuorumMember>> next() {
-        return addVoter()
-                .or(this::removeVoter)
-                .or(this::spreadOverRacks)
-                .or(this::removeSurplusVoter);
+        return addVoter().or(this::removeVoter).or(this::spreadOverRacks).or(this::removeSurplusVoter);
     }
 
     /** A lost voter can return between the two steps of its replacement. An even number needs a larger majority, and tolerates no more. */

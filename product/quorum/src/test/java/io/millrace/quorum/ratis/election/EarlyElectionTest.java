@@ -25,9 +25,7 @@ class EarlyElectionTest {
     void oneVoterStandsIfTheLeaderHasStoppedAndItCanWin(
             String voters, String stopped, String reachable, boolean changing, String candidate) {
         List<String> peers = voters.chars().mapToObj(Character::toString).toList();
-        var members = peers.stream()
-                .map(peer -> new QuorumMember(peer, ""))
-                .toList();
+        var members = peers.stream().map(peer -> new QuorumMember(peer, "")).toList();
         QuorumView view = new QuorumView(Optional.of("a"), 1, members, changing);
 
         List<String> standing = peers.stream()

@@ -47,9 +47,7 @@ class VoterPlanTest {
     }
 
     private static Set<String> voters(List<QuorumMember> members) {
-        return members.stream()
-                .map(QuorumMember::peer)
-                .collect(Collectors.toSet());
+        return members.stream().map(QuorumMember::peer).collect(Collectors.toSet());
     }
 
     @Test

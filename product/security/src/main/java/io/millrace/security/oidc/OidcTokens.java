@@ -1,6 +1,7 @@
 package io.millrace.security.oidc;
 
 import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -89,7 +90,7 @@ public record OidcTokens(String bearer, String refreshToken, long lifetimeMs, St
                                 .findFirst()
                                 .map(Object::toString)
                                 .orElse("")));
-            } catch (InvalidJwtException | MalformedClaimException opaque) {
+            } catch (InvalidJwtException | MalformedClaimException | DateTimeException opaque) {
                 return Optional.empty();
             }
         }

@@ -162,6 +162,8 @@ public final class BearerTokens implements AutoCloseable {
             throw TokenRefusals.of(e);
         } catch (MalformedClaimException _) {
             throw TokenRefusals.malformed();
+        } catch (ArithmeticException _) {
+            throw new InvalidTokenException("The token has a malformed claim exp: the time is too large");
         }
     }
 

@@ -194,18 +194,14 @@ class AccessControlTest {
 
     private static void undelete(Admin admin, Uuid topicId, String name) {
         ClusterAdmin.operations(admin)
-                .call(
-                        UndeleteCall.TYPE,
-                        new UndeleteCall.Request(topicId.toString(), name, Optional.empty()));
+                .call(UndeleteCall.TYPE, new UndeleteCall.Request(topicId.toString(), name, Optional.empty()));
     }
 
     /** @param query {@code SCOPE:SUBJECT:ARGUMENT}, with the scope {@code cluster} or {@code broker} */
     private static String report(Admin admin, String query) {
         String[] parts = query.split(":", 3);
         var call = new OperationCall(
-                "Report." + parts[1],
-                parts[0].equals("broker"),
-                RecordJson.encode(new ReportCall.Request(parts[2])));
+                "Report." + parts[1], parts[0].equals("broker"), RecordJson.encode(new ReportCall.Request(parts[2])));
         return Utils.utf8(
                 ClusterAdmin.operations(admin).exchange(call).orElseThrow().bodyOrThrow());
     }

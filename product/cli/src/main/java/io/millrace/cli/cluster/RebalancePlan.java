@@ -32,7 +32,8 @@ import org.apache.kafka.common.TopicPartition;
  */
 record RebalancePlan(Map<ReplicaMove, String> reasons, List<String> remaining, int pinned) {
     static RebalancePlan of(Admin admin, ClusterLayout layout, boolean keepPinned) {
-        return ActivityClient.find(admin, Subject.BALANCE, keepPinned ? ActivityQuery.KEEP_PINNED : "", BalanceRow.class)
+        return ActivityClient.find(
+                        admin, Subject.BALANCE, keepPinned ? ActivityQuery.KEEP_PINNED : "", BalanceRow.class)
                 .map(report -> fromReport(layout, report))
                 .orElseGet(() -> fromLayout(layout));
     }

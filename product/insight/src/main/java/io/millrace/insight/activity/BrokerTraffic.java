@@ -1,7 +1,6 @@
 package io.millrace.insight.activity;
 
 import io.millrace.api.report.ActivityQuery;
-import io.millrace.api.report.ActivityRows;
 import io.millrace.api.report.ActivityRows.TrafficRow;
 import io.millrace.broker.api.RequestStats;
 import io.millrace.broker.api.RequestStats.ApiStats;

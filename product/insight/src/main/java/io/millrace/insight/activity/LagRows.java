@@ -2,7 +2,6 @@ package io.millrace.insight.activity;
 
 import static io.millrace.api.report.ActivityRows.NONE;
 
-import io.millrace.api.report.ActivityRows;
 import io.millrace.api.report.ActivityRows.LagRow;
 import io.millrace.insight.lag.ConsumerLag;
 import io.millrace.insight.lag.ConsumerLag.PartitionLag;

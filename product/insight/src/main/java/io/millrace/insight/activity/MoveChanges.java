@@ -1,6 +1,5 @@
 package io.millrace.insight.activity;
 
-import io.millrace.api.report.ActivityRows;
 import io.millrace.api.report.ActivityRows.ChangeRow;
 import io.millrace.metadata.move.MoveImage.MoveBatch;
 import io.millrace.metadata.move.MoveKind;

@@ -2,7 +2,6 @@ package io.millrace.insight.activity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.api.report.ActivityRows;
 import io.millrace.api.report.ActivityRows.ChangeRow;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,10 +1,7 @@
 package io.millrace.metadata.codec;
 
-import static io.millrace.metadata.codec.CommandFormatV1.CHANGE_STANDBY;
-import static io.millrace.metadata.codec.CommandFormatV1.SKIP_PRODUCER_IDS;
-import static io.millrace.metadata.codec.CommandFormatV1.CHANGE_STATE;
-import static io.millrace.metadata.codec.CommandFormatV1.ADOPT_TOPIC;
 import static io.millrace.metadata.codec.CommandFormatV1.ADMIT_BROKER;
+import static io.millrace.metadata.codec.CommandFormatV1.ADOPT_TOPIC;
 import static io.millrace.metadata.codec.CommandFormatV1.ADVANCE_MOVES;
 import static io.millrace.metadata.codec.CommandFormatV1.ALLOCATE_PRODUCER_IDS;
 import static io.millrace.metadata.codec.CommandFormatV1.ALTER_CLIENT_QUOTAS;
@@ -14,6 +11,8 @@ import static io.millrace.metadata.codec.CommandFormatV1.ASSIGN_DIRECTORIES;
 import static io.millrace.metadata.codec.CommandFormatV1.BEGIN_RESTORE_POINT;
 import static io.millrace.metadata.codec.CommandFormatV1.CHANGE_BROKER_STATE;
 import static io.millrace.metadata.codec.CommandFormatV1.CHANGE_CONFIGS;
+import static io.millrace.metadata.codec.CommandFormatV1.CHANGE_STANDBY;
+import static io.millrace.metadata.codec.CommandFormatV1.CHANGE_STATE;
 import static io.millrace.metadata.codec.CommandFormatV1.CHANGE_VOTER_ELIGIBILITY;
 import static io.millrace.metadata.codec.CommandFormatV1.COMMIT_REMOTE_LOGS;
 import static io.millrace.metadata.codec.CommandFormatV1.CREATE_ACLS;
@@ -50,6 +49,7 @@ import static io.millrace.metadata.codec.CommandFormatV1.SET_DELEGATION_TOKEN;
 import static io.millrace.metadata.codec.CommandFormatV1.SET_FEATURE_VERSIONS;
 import static io.millrace.metadata.codec.CommandFormatV1.SET_MAINTENANCE;
 import static io.millrace.metadata.codec.CommandFormatV1.SET_SCRAM_CREDENTIAL;
+import static io.millrace.metadata.codec.CommandFormatV1.SKIP_PRODUCER_IDS;
 import static io.millrace.metadata.codec.CommandFormatV1.UNREGISTER_BROKER;
 import static io.millrace.metadata.codec.CommandFormatV1.VERSION;
 
@@ -154,8 +154,7 @@ public final class CommandCodec {
             case ChangeState change -> StateFields.write(header(out, CHANGE_STATE), change.changes());
             case AllocateProducerIds allocate ->
                 header(out, ALLOCATE_PRODUCER_IDS).int32(allocate.brokerId()).int32(allocate.count());
-            case SkipProducerIds skip ->
-                header(out, SKIP_PRODUCER_IDS).int64(skip.random());
+            case SkipProducerIds skip -> header(out, SKIP_PRODUCER_IDS).int64(skip.random());
             case RecordUnknownTopics unknown ->
                 DeletedTopicFields.write(header(out, CommandFormatV1.RECORD_UNKNOWN_TOPICS), unknown);
             case SetScramCredential set -> UserFields.write(header(out, SET_SCRAM_CREDENTIAL), set);
@@ -189,8 +188,7 @@ public final class CommandCodec {
             case InheritRemoteLogs inherit -> RemoteFields.write(header(out, INHERIT_REMOTE_LOGS), inherit);
             case RecordRemoteSweeps sweeps -> RemoteFields.write(header(out, RECORD_REMOTE_SWEEPS), sweeps);
             case ForgetRemoteFolder forget -> header(out, FORGET_REMOTE_FOLDER).string(forget.folder());
-            case MetadataCommand.ChangeStandby change ->
-                StandbyFields.write(header(out, CHANGE_STANDBY), change);
+            case MetadataCommand.ChangeStandby change -> StandbyFields.write(header(out, CHANGE_STANDBY), change);
             case BeginRestorePoint _ -> header(out, BEGIN_RESTORE_POINT);
             case KeepRestorePoints keep ->
                 RestorePointFields.writeKept(header(out, KEEP_RESTORE_POINTS).int64(keep.begun()), keep.kept());
@@ -218,12 +216,8 @@ public final class CommandCodec {
 
     private static int latestVersion(int tag) {
         return switch (tag) {
-            case REGISTER_BROKER,
-                    CREATE_PARTITIONS,
-                    ALTER_REASSIGNMENTS,
-                    CREATE_TOPIC,
-                    ADOPT_TOPIC,
-                    CHANGE_CONFIGS -> CommandFormatV2.VERSION;
+            case REGISTER_BROKER, CREATE_PARTITIONS, ALTER_REASSIGNMENTS, CREATE_TOPIC, ADOPT_TOPIC, CHANGE_CONFIGS ->
+                CommandFormatV2.VERSION;
             default -> VERSION;
         };
     }
@@ -233,8 +227,7 @@ public final class CommandCodec {
             case CREATE_CLUSTER -> createCluster(in);
             case REGISTER_BROKER -> ClusterCommandFields.registerBroker(in);
             case CREATE_TOPIC -> createTopic(in, version);
-            case ADOPT_TOPIC ->
-                new AdoptTopic(createTopic(in, version), in.int32(), in.int32(), in.int64());
+            case ADOPT_TOPIC -> new AdoptTopic(createTopic(in, version), in.int32(), in.int32(), in.int64());
             case DELETE_TOPIC -> new DeleteTopic(in.uuid());
             case CREATE_PARTITIONS -> createPartitions(in, version == CommandFormatV2.VERSION);
             case CHANGE_CONFIGS -> changeConfigs(in, version);

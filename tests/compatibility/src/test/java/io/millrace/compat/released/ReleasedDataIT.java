@@ -240,11 +240,12 @@ class ReleasedDataIT {
         try (var first = StartedBroker.launchOn(directories.resolve("a"), "level-6-a", Map.of())) {
             var join = Map.of("--join", first.bootstrap());
             killAt(first, "Copied the metadata");
-            first.launch();
             try (var listener = StartedBroker.launchOn(directories.resolve("d"), "level-6-d", join)) {
                 killAt(listener, "Waiting for");
                 listener.launch();
                 try (var second = StartedBroker.launchOn(directories.resolve("b"), "level-6-b", join)) {
+                    first.set("--join", second.bootstrap()); // it has the longer log, and needs the new address
+                    first.launch();
                     List<StartedBroker> present = List.of(first, second, listener);
                     Awaitility.await("the migration")
                             .atMost(JavaClients.LIMIT)

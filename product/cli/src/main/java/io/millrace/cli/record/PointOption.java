@@ -85,11 +85,16 @@ public final class PointOption {
             return ends(consumer, partitions, to, search);
         }
         try (var uncommitted = search.withUncommitted().openConsumer()) {
-            return StableEnds.await(
+            Map<TopicPartition, Long> ends = StableEnds.await(
                     consumer,
                     ends(uncommitted, partitions, to, search),
                     TimeRange.of(OptionalLong.empty(), to.time()),
                     search);
+            // A transaction that has committed during the wait can have records on both sides of the earlier ends, and
+            // in further partitions.
+            return to instanceof StartPoint.End || to instanceof StartPoint.Time
+                    ? consumer.endOffsets(partitions)
+                    : ends;
         }
     }
 

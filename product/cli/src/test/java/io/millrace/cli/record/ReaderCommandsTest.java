@@ -14,6 +14,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
@@ -129,6 +131,29 @@ class ReaderCommandsTest {
             assertThat(lines("consume ledger --to @" + laterMs)).containsExactly("before");
             slow.commitTransaction();
             assertThat(lines("consume ledger --until-end")).containsExactly("before", "open", "behind");
+        }
+    }
+
+    @Test
+    void readsAllOfATransactionThatCommitsWhileItWaits() throws Exception {
+        cluster.run("topic create transfers --partitions 1");
+        try (var producer = cluster.producer(Map.of("transactional.id", "transfers"))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("transfers", 0, null, "debit")).get();
+            try (var other = cluster.producer(Map.of())) {
+                other.send(new ProducerRecord<>("transfers", 0, null, "behind")).get();
+            }
+            // The record behind the transaction makes the command wait. The result is the same if the commit comes
+            // first.
+            var commit = CompletableFuture.runAsync(
+                    () -> {
+                        var _ = producer.send(new ProducerRecord<>("transfers", 0, null, "credit"));
+                        producer.commitTransaction();
+                    },
+                    CompletableFuture.delayedExecutor(1500, TimeUnit.MILLISECONDS));
+            assertThat(lines("consume transfers --until-end")).containsExactly("debit", "behind", "credit");
+            commit.get();
         }
     }
 

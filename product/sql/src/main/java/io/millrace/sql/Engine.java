@@ -225,6 +225,8 @@ public final class Engine implements AutoCloseable {
                     + " Write value.NAME for a field of a topic, and single quotes for text.";
         } else if (message.contains(UNTYPED_ARGUMENT) && message.contains("\"NULL\"")) {
             message += " An absent or null field has no type: cast it, as in year(value.paid::TIMESTAMPTZ).";
+        } else if (message.startsWith("Binder Error") && message.contains("TIMESTAMPTZ_NS")) {
+            message += " A time with nanoseconds needs a cast, as in year(value.paid::TIMESTAMPTZ).";
         } else if (message.startsWith("Permission Error")) {
             message = message.lines().findFirst().orElseThrow()
                     + ". A submitted query reads only the files in --query-files of its worker, by their full paths.";

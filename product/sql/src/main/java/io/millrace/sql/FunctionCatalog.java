@@ -47,8 +47,30 @@ final class FunctionCatalog {
                             function + rounding(function, "bucket_width", SHORT_WIDTH, null) + ", "
                                     + rounding(function, "bucket_width", SHORT_WIDTH, third));
                 }
+                case "median", "mad" -> interpolateAsDouble(engine, query, function, "");
+                case "quantile_cont" -> interpolateAsDouble(engine, query, function, ", pos");
                 default -> {}
             }
+        }
+    }
+
+    /**
+     * DuckDB rounds a result between two decimals to their scale. A macro takes no DISTINCT, FILTER or WITHIN GROUP, so a query with one of these
+     * keeps the function, and {@link ImplicitConversions} checks its type.
+     */
+    private static void interpolateAsDouble(Engine engine, Query query, String function, String furtherParameters) {
+        boolean fitsMacro = SyntaxNodes.descendants(query.tree())
+                .filter(call -> call.path("function_name").asText().equals(function))
+                .noneMatch(call -> call.path("distinct").asBoolean()
+                        || call.path("filter").isObject()
+                        || !call.at("/order_bys/orders").isEmpty());
+        if (fitsMacro) {
+            define(engine, "millrace_inexact(x) AS x, (x DECIMAL) AS x::DOUBLE");
+            define(
+                    engine,
+                    "%1$s(x%2$s) AS system.main.%1$s(millrace_inexact(x)%2$s)".formatted(function, furtherParameters));
+        } else {
+            engine.execute("DROP MACRO IF EXISTS temp.main." + function);
         }
     }
 

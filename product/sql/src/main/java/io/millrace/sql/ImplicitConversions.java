@@ -24,8 +24,9 @@ final class ImplicitConversions {
     private static final Pattern NUMBER = Pattern.compile("[+-]?(\\d+\\.?\\d*|\\.\\d+)([eE][+-]?\\d{1,4})?");
     private static final Pattern EXACT_TYPE = Pattern.compile("U?(TINY|SMALL|BIG|HUGE)INT|U?INTEGER|DECIMAL");
 
-    /** The types and functions of a syntax tree that can convert text to a number without a cast. */
-    private static final Pattern CONVERTING = Pattern.compile("COMPARE_(?!LESS|GREATER).*|JOIN|CASE_EXPR|nullif");
+    /** The types and functions of a syntax tree that can convert text or a fraction to an integer without a cast. */
+    private static final Pattern CONVERTING =
+            Pattern.compile("COMPARE_(?!LESS|GREATER).*|JOIN|CASE_EXPR|nullif|lag|lead");
 
     /** These round a result that lies between two decimals to their scale. */
     static final Pattern INTERPOLATING = Pattern.compile("median|(quantile|percentile)_cont|mad");
@@ -110,8 +111,9 @@ final class ImplicitConversions {
             refuseLowerScale(operand.path("return_type"), cast.path("return_type"));
             if (EXACT_TYPE.matcher(type).matches()) {
                 JsonNode constant = operand.at("/value/value");
-                if (decimalPlaces(constant)
-                        > cast.at("/return_type/type_info/scale").asInt()) {
+                int scale = cast.at("/return_type/type_info/scale").asInt();
+                refuseLowerScale(placesOfDecimal(operand.path("value")), scale);
+                if (decimalPlaces(constant) > scale) {
                     throw mistyped("'" + constant.asText() + "' would be rounded to fit a " + type + ". Write "
                             + constant.asText().strip() + " without quotes.");
                 }
@@ -128,12 +130,27 @@ final class ImplicitConversions {
         List<JsonNode> before = from.findValues("scale");
         List<JsonNode> after = to.findValues("scale");
         for (int i = 0; i < before.size() && before.size() == after.size(); i++) {
-            if (after.get(i).asInt() < before.get(i).asInt()) {
-                throw mistyped("A DECIMAL with " + before.get(i) + " decimal places would be rounded to " + after.get(i)
-                        + ", the type of the other values in its CASE, coalesce, list or UNION. Cast them all with ::DECIMAL(38, "
-                        + before.get(i) + ") or ::DOUBLE.");
-            }
+            refuseLowerScale(before.get(i).asInt(), after.get(i).asInt());
         }
+    }
+
+    private static void refuseLowerScale(int before, int after) {
+        if (after < before) {
+            throw mistyped("A DECIMAL with " + before + " decimal places would be rounded to " + after
+                    + ", the type of the other values in its CASE, coalesce, lag, list or UNION. Cast them all with ::DECIMAL(38, "
+                    + before + ") or ::DOUBLE.");
+        }
+    }
+
+    /** Returns the decimal places that a constant of a plan needs, or 0 if it is no decimal. The plan has its digits as an integer. */
+    private static int placesOfDecimal(JsonNode constant) {
+        int scale = constant.at("/type/type_info/scale").asInt();
+        JsonNode digits = constant.path("value");
+        return digits.isIntegralNumber()
+                ? new BigDecimal(digits.bigIntegerValue(), scale)
+                        .stripTrailingZeros()
+                        .scale()
+                : digits.isObject() ? scale : 0;
     }
 
     private void checkCall(JsonNode call, List<JsonNode> written) {

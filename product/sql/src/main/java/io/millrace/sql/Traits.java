@@ -116,13 +116,12 @@ final class Traits {
         if ((traits & (FRACTION | BEYOND_BIGINT | FLOATING)) == 0) {
             return "BIGINT";
         }
+        boolean isShort = wholeDigits <= PREFERRED_WHOLE_DIGITS && scale <= PREFERRED_SCALE_MAX;
         if (has(traits, EXACT)) {
-            return "DECIMAL(" + DECIMAL_DIGITS + ',' + scale + ')';
+            return "DECIMAL(" + (isShort && scale > 0 ? PREFERRED_WHOLE_DIGITS + scale : DECIMAL_DIGITS) + ',' + scale
+                    + ')';
         }
-        return prefersDecimal
-                        && !has(traits, FLOATING)
-                        && wholeDigits <= PREFERRED_WHOLE_DIGITS
-                        && scale <= PREFERRED_SCALE_MAX
+        return prefersDecimal && isShort && !has(traits, FLOATING)
                 ? "DECIMAL(" + (PREFERRED_WHOLE_DIGITS + scale) + ',' + scale + ')'
                 : "DOUBLE";
     }

@@ -270,7 +270,7 @@ class AnswerChecksTest {
         expect("SELECT sum(coalesce(value.b, value.a)) FROM t", "1.455");
         expect("SELECT round(median(value.a), 5) FROM t", "0.15");
         expect("SELECT count(*) FROM t WHERE value.a = '0.14'", "0");
-        expectFailure("SELECT sum(value.a), median(value.a) FROM t", "median would round", "::DOUBLE");
+        expectFailure("SELECT sum(value.a), median(DISTINCT value.a) FROM t", "median would round", "::DOUBLE");
         expect("SELECT sum(value.a), round(median(value.a::DOUBLE), 5) FROM t", "0.3,0.15");
         expectFailure("SELECT sum(value.a) FROM t UNION ALL SELECT sum(value.b) FROM t", "::DECIMAL(38, 3)");
         expect("SELECT sum(value.a)::DECIMAL(38, 3) FROM t UNION ALL SELECT sum(value.b) FROM t", "0.300", "1.255");
@@ -346,7 +346,56 @@ class AnswerChecksTest {
     void keepsDecimalsOfASumBesideTheMedianOfAnotherField() {
         topics.values("t", "{'a':0.1,'b':9.5}", "{'a':0.2,'b':120.25}");
         expect("SELECT sum(value.a) AS a, median(value.b) FROM t", "0.3,64.875");
-        expectFailure("SELECT sum(x), median(x) FROM (SELECT value.a AS x FROM t)", "median would round");
+        expect("SELECT sum(value.a), median(value.b) FILTER (value.a > 0) FROM t", "0.3,64.875");
+    }
+
+    @Test
+    void givesTheSumAndTheMedianOfOneField() {
+        topics.values("t", "{'g':'x','a':0.1,'day':'2026-01-01'}", "{'g':'x','a':0.4,'day':'2026-01-03'}");
+        expect("SELECT sum(x), median(x) FROM (SELECT value.a AS x FROM t)", "0.5,0.25");
+        expect(
+                "SELECT value.g, sum(value.a), round(quantile_cont(value.a, 0.25), 5), round(mad(value.a), 5), day(median(value.day::DATE)) FROM t GROUP BY ALL",
+                "x,0.5,0.175,0.15,2");
+        expect("SELECT median(sum(value.a)) OVER () FROM t GROUP BY value.day", "0.25", "0.25");
+        expect("SELECT median(value.a) FILTER (value.a > 0), median(value.a) FROM t", "0.25,0.25");
+    }
+
+    @Test
+    void roundsNoConstantToTheTypeOfAField() {
+        topics.values("t", "{'a':0.1,'n':1}");
+        expect("SELECT lag(value.a, 1, 0.25) OVER () FROM t", "0.25");
+        expectFailure("SELECT lag(value.n, 1, 0.5) OVER () FROM t", "would be rounded to 0");
+        expectFailure("SELECT greatest(sum(value.a), 0.125) FROM t", "::DECIMAL(38, 3)");
+        expect(
+                "SELECT greatest(sum(value.a), 0.50), coalesce(sum(value.a), 0.00), lag(sum(value.n), 1, 0.0) OVER () FROM t",
+                "0.5,0.1,0");
+        expect(
+                "SELECT sum(value.a) > 0.095, sum(value.a) BETWEEN 0.095 AND 0.105, sum(value.n) > 0.5, 0.25::INT FROM t",
+                "true,true,true,0");
+    }
+
+    @Test
+    void calculatesWithDecimalsOfAvroWithoutCasts() throws Exception {
+        String schema =
+                "{'type':'record','name':'R','fields':[{'name':'p','type':{'type':'bytes','logicalType':'decimal','precision':30,'scale':2}}]}";
+        useSchemas("AVRO", schema, schema);
+        addFramed(1, "{'p':10.01}");
+        addFramed(1, "{'p':120.02}");
+        expect(
+                "SELECT sum(CASE WHEN value.p > 100 THEN value.p * 0.9 ELSE value.p END), median(value.p) FROM t",
+                "118.028,65.015");
+        for (int i = 0; i < 200; i++) {
+            addFramed(1, "{'p':0}");
+        }
+        addFramed(1, "{'p':1234567890123456789012345}");
+        expect("SELECT max(value.p) FROM t", "1234567890123456789012345.00");
+    }
+
+    @Test
+    void quotesNamesInItsAdvice() {
+        topics.values("t", "{'unit price':'9.50'}", "{'unit price':'120.00'}");
+        expectFailure("SELECT max(value['unit price']) FROM t", "value.\"unit price\"::DOUBLE");
+        expect("SELECT max(value.\"unit price\"::DOUBLE) FROM t", "120.0");
     }
 
     @Test

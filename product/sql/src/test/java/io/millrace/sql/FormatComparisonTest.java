@@ -97,7 +97,7 @@ class FormatComparisonTest {
                             SqlText.literal(file.toString()),
                             isPlain
                                     ? "total: 'DECIMAL(21,2)', created: 'VARCHAR', due: 'VARCHAR'"
-                                    : "total: 'DECIMAL(38,2)', created: 'TIMESTAMPTZ', due: 'DATE'"));
+                                    : "total: 'DECIMAL(21,2)', created: 'TIMESTAMPTZ', due: 'DATE'"));
             for (String query : QUERIES) {
                 topics.query(query);
                 assertThat(rows(topics.engine, "FROM result"))

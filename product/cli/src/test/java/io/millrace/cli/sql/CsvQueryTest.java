@@ -98,11 +98,17 @@ class CsvQueryTest {
     void refusesToRoundTheDecimalsOfFiles() throws IOException {
         Path parquet = directory.resolve("prices.parquet");
         engine.execute("COPY (SELECT unnest([9.50, 120.25]) AS p) TO '" + parquet + "'");
-        for (String sql : List.of("SELECT sum(p), median(p) FROM $", "SELECT median(p) FROM '" + parquet + "'")) {
+        for (String sql : List.of(
+                "SELECT sum(p), median(DISTINCT p) FROM $", "SELECT median(DISTINCT p) FROM '" + parquet + "'")) {
             assertThatThrownBy(() -> check(load("id,p~a,9.5~b,120.25", sql)))
                     .hasMessageContaining("median would round");
         }
-        for (String sql : List.of("SUMMARIZE $", "DESCRIBE $", "SELECT median(p) FROM $", "FROM '" + parquet + "'")) {
+        for (String sql : List.of(
+                "SUMMARIZE $",
+                "DESCRIBE $",
+                "SELECT sum(p), median(p) FROM $",
+                "SELECT median(p) FROM '" + parquet + "'",
+                "FROM '" + parquet + "'")) {
             check(load("id,p~a,9.5~b,120.25", sql));
         }
     }

@@ -14,4 +14,9 @@ public record ComparedField(
     String steps() {
         return path.replace("[]", "");
     }
+
+    /** Returns the path with quotes around the names that have a space or a dash. A lookup has its own quotes. */
+    String quotedPath() {
+        return path.contains("'") ? path : path.replaceAll("[^.\\[\\]]*[ -][^.\\[\\]]*", "\"$0\"");
+    }
 }

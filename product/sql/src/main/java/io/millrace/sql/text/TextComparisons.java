@@ -66,15 +66,15 @@ public final class TextComparisons {
         for (ComparedField field : compared) {
             if (!field.mixture().isEmpty() && (comparison.isOrdered() || field.mixesFractions())) {
                 String type = field.mixture().contains("numbers") ? "DOUBLE" : "TIMESTAMPTZ";
-                return Optional.of(
-                        message(field, "it has " + field.mixture(), "TRY_CAST(" + field.path() + " AS " + type + ')'));
+                return Optional.of(message(
+                        field, "it has " + field.mixture(), "TRY_CAST(" + field.quotedPath() + " AS " + type + ')'));
             }
             Optional<String> time = field.contents().unsortableTime().filter(_ -> comparison.isOrdered());
             if (time.isPresent()) {
                 return Optional.of(message(
                         field,
                         "it has times such as '" + time.get() + "'",
-                        "strptime(" + field.path() + ", '%d/%m/%Y') with their layout"));
+                        "strptime(" + field.quotedPath() + ", '%d/%m/%Y') with their layout"));
             }
         }
         return numberProblem(comparison, compared).or(() -> timeProblem(comparison, compared));
@@ -100,7 +100,7 @@ public final class TextComparisons {
                 .map(pair -> message(
                         pair.field(),
                         "it has numbers, as in " + pair.text(),
-                        pair.field().path() + "::DOUBLE (TRY_CAST if some are not numbers)"));
+                        pair.field().quotedPath() + "::DOUBLE (TRY_CAST if some are not numbers)"));
     }
 
     private static boolean sortAsNumbers(String one, String other) {
@@ -127,7 +127,7 @@ public final class TextComparisons {
                 .map(pair -> message(
                         pair.field(),
                         "it has times, as in " + pair.text(),
-                        pair.field().path() + "::TIMESTAMPTZ"));
+                        pair.field().quotedPath() + "::TIMESTAMPTZ"));
     }
 
     private static List<Example> examples(List<ComparedField> compared, Function<TextContents, List<String>> texts) {
@@ -157,9 +157,9 @@ public final class TextComparisons {
     }
 
     private static String message(ComparedField field, String cause, String cast) {
-        return "In topic '" + field.topic() + "', " + field.path()
+        return "In topic '" + field.topic() + "', " + field.quotedPath()
                 + " is text and would be compared letter by letter, but " + cause + ". Write " + cast + ", or "
-                + field.path() + "::VARCHAR to compare text.";
+                + field.quotedPath() + "::VARCHAR to compare text.";
     }
 
     /** Returns true if the texts of all these fields are known, and none has a fraction. */

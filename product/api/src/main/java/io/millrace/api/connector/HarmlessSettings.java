@@ -59,11 +59,15 @@ public final class HarmlessSettings {
 
     /** Azure's storage has the name of a container in the place of the user. */
     private static final Pattern LOGIN = Pattern.compile(
-            "(?i)(?:^|,)\\s*+(?!abfss?:|wasbs?:)[\\w+.:-]++//(?<user>[^/?#;:@,\\s]++)(?::(?<password>[^/?;@\\s]*+))?@");
+            "(?i)(?:^|,)\\s*+(?!abfss?:|wasbs?:)[\\w+.:-]++//(?<user>[^/?#;:,\\s]+)(?::(?<password>[^/?;@\\s]*+))?@");
 
     private static final int TOKEN_CHARS_MIN = 20;
     private static final Pattern ADDRESS_KEY = Pattern.compile("(?i).*(?:url|uri|host|server|endpoint|node)s?");
-    private static final Pattern LOGIN_WITHOUT_SCHEME = Pattern.compile("\\s*+[^/:@\\s]*+:(?!//)(\\S+)@");
+    private static final Pattern LOGIN_WITHOUT_SCHEME = Pattern.compile("\\s*+[^/:\\s]*+[:/](?!//)(.+)@");
+
+    /** The places in which an at sign is understood. Elsewhere, it can end a password that has the separators of a URL. */
+    private static final Pattern WITH_KNOWN_AT_SIGN =
+            Pattern.compile("(?i)//[^/?#\\s]*@|jdbc:oracle:\\w++:[^@\\s]*+@|[?&;][\\w.-]++=[^&;]*+");
 
     /** A word or a version. The token of a webhook has digits or capitals, or is longer. */
     private static final Pattern PLAIN_SEGMENT =
@@ -120,10 +124,12 @@ public final class HarmlessSettings {
     private static List<SecretText.Span> unknownPartsOfAddress(String key, String value) {
         List<SecretText.Span> parts = new ArrayList<>();
         if (URL_START.matcher(value).lookingAt()) {
-            if (value.length() > URL_CHARS_MAX) {
+            String blanked = SecretText.blank(value);
+            if (value.length() > URL_CHARS_MAX
+                    || WITH_KNOWN_AT_SIGN.matcher(blanked).replaceAll("").contains("@")) {
                 return List.of(new SecretText.Span(0, value.length()));
             }
-            parts.addAll(unknownPartsOfUrl(SecretText.blank(value)));
+            parts.addAll(unknownPartsOfUrl(blanked));
         } else if (ADDRESS_KEY.matcher(key).matches()) {
             Matcher login = LOGIN_WITHOUT_SCHEME.matcher(SecretText.blank(value));
             if (login.lookingAt()) {
@@ -131,7 +137,7 @@ public final class HarmlessSettings {
             }
         }
         parts.removeIf(
-                part -> part.in(value).contains(Password.HIDDEN) || SecretText.hasOnlyReferences("", part.in(value)));
+                part -> part.in(value).equals(Password.HIDDEN) || SecretText.hasOnlyReferences("", part.in(value)));
         return parts;
     }
 
@@ -140,6 +146,7 @@ public final class HarmlessSettings {
         return password == null
                 || password.isEmpty()
                 || (user.length() >= TOKEN_CHARS_MIN
+                        && !user.contains("@")
                         && !PLAIN_SEGMENT.matcher(user).matches());
     }
 

@@ -8,6 +8,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.types.Password;
 
 /**
@@ -33,12 +34,18 @@ public final class SecretText {
     private static final Pattern JAAS_WITHOUT_OPTIONS =
             Pattern.compile("(?i)\\s*[\\w.$]+\\s+(required|requisite|sufficient|optional)\\s*;?\\s*");
 
-    /** A password can have a slash, unless it starts like a port. */
-    private static final String USER = "(?:://[^/:@\\s]{0,200}:|jdbc:oracle:\\w{1,10}:[^/@\\s]{1,200}/)"
+    /** A user can be a mail address. A password can have a slash, unless it starts like a port. */
+    private static final String USER = "(?:://[^/:\\s]{0,200}:|jdbc:oracle:\\w{1,10}:[^/@\\s]{1,200}/)"
             + "(?<user>[^/\\s]{1,1000}|(?![\\d" + BLANK + "]++[/,;?])[^@\\s]{1,1000})@";
 
     private static final String QUOTED = "\"(?:[^\"\\\\]++|\\\\.)*+\"|'[^']*'|\\\\\"[^\"]*\"|" + BLANK + "++(?!\\w)";
-    private static final String PARAMETER = "(?<parameter>" + QUOTED + "|\\{[^}]*}|[^&;\\s]+)";
+
+    /** A separator that no further {@code name=} follows is a part of the password. */
+    private static final String REST = "[&;]++[^&;=\\s]++(?![\\w ]*+=)";
+
+    private static final String PARAMETER =
+            "(?<parameter>" + QUOTED + "|\\{[^}]*}|(?:[^&;\\s]++|" + REST + ")(?:" + REST + ")*+)";
+
     private static final String NAME =
             "(?:password|passwd|pwd|secret|token|(?:account|access|api|private|subscription)[_-]?key)";
     private static final String SCHEME = "(?:bearer|basic|token) ";
@@ -102,10 +109,11 @@ public final class SecretText {
         return replace(text, spans(EMBEDDED.matcher(blank(text))));
     }
 
-    /** Returns the passwords that are a part of a value, without quotes. */
+    /** Returns the passwords that are a part of a value, without quotes. A driver may end one at its first separator. */
     public static List<String> embeddedIn(String key, String value) {
         return spans(key, value).stream()
                 .map(span -> value.substring(span.start(), span.end()).replaceAll("^[\"']|[\"']$", ""))
+                .flatMap(secret -> Stream.of(secret, secret.split("[&;]", 2)[0]))
                 .toList();
     }
 

@@ -55,6 +55,12 @@ class SecretMaskTest {
             extra                             | Ocp-Apim-Subscription-Key: abc    | Ocp-Apim-Subscription-Key: [hidden]
             body                              | {"user":"a","password":"b\\"c"}    | {"user":"a","password":[hidden]}
             keyfile                           | {"private_key":"abc"}             | {"private_key":[hidden]}
+            connection.uri                    | x://ann.smith@mail.example:word@db | x://ann.smith@mail.example:[hidden]@db
+            connection.url                    | jdbc:x://db?password=a;b,c&ssl=true | jdbc:x://db?password=[hidden]&ssl=true
+            connection.url                    | jdbc:x://db;password=a&b;c;ssl=true | jdbc:x://db;password=[hidden];ssl=true
+            connection                        | Password=abc;Initial Catalog=shop | Password=[hidden];Initial Catalog=shop
+            connection.url                    | jdbc:x://db?password=;abc&a=b     | jdbc:x://db?password=[hidden]&a=b
+            connection.url                    | jdbc:x://db?password=&a=b         | jdbc:x://db?password=&a=b
             connection.uri                    | x://ann:a/b@db/shop               | x://ann:[hidden]@db/shop
             connection                        | host=h password = abc             | host=h password = [hidden]
             ssl.key.pem                       | abc                               | [hidden]
@@ -140,6 +146,13 @@ class SecretMaskTest {
             stream.url    | wss://h/v3/4eC39                        | wss://h/v3/[hidden]
             http.url      | https://h/x?4eC39HqLyjWDarjt            | https://h/x?[hidden]
             http.url      | https://h/#4eC39HqLyjWDarjt             | https://h/#[hidden]
+            db.url        | x://ann.smith@mail.example:word@db      | x://ann.smith@mail.example:[hidden]@db
+            db.url        | x://ann:two words@db                    | [hidden]
+            db.url        | x://ann:1234/word@db                    | [hidden]
+            db.url        | x://ann:p@ss/word@db                    | [hidden]
+            db.url        | jdbc:x://db?password=two words          | jdbc:x://db?password=[hidden]
+            db.url        | ann/word@db:1521/shop                   | ann/[hidden]@db:1521/shop
+            db.url        | ann@corp:word@tcp(db:3306)/shop         | ann@corp:[hidden]@tcp(db:3306)/shop
             db.url        | ann:word@tcp(db:3306)/shop              | ann:[hidden]@tcp(db:3306)/shop
             """)
     void hidesWhatIsNotKnownToBeHarmless(String key, String value, String shown) {
@@ -154,11 +167,28 @@ class SecretMaskTest {
             db.url    | jdbc:sqlserver://db;user=ann@corp
             db.url    | ann:${env:A}@db
             redis.uri | redis://${env:A}@cache
+            db.url    | x://ann@corp:${env:A}@db
+            db.url    | jdbc:oracle:thin:@//db:1521/shop
+            db.url    | jdbc:oracle:thin:ann/${env:A}@db:1521/shop
+            db.url    | jdbc:sqlserver://db;applicationName=Order feed;user=ann
             db.hosts  | a:1,b:2
             principal | User:ann@REALM
             """)
     void showsAnAddressWithoutASecret(String key, String value) {
         assertThat(mask(Map.of()).hide(key, value)).isEqualTo(value);
+    }
+
+    @Test
+    void removesAnAddressWithAnAmbiguousPasswordFromMessages() {
+        String url = "x://ann:1234/word@db";
+
+        assertThat(mask(Map.of("db.url", url)).scrub("No driver for " + url)).isEqualTo("No driver for [hidden]");
+    }
+
+    @Test
+    void removesAPasswordBeforeAParameterWithoutAValueFromMessages() {
+        assertThat(mask(Map.of("db.url", "x://db?password=word&compress")).scrub("Refused: word"))
+                .isEqualTo("Refused: [hidden]");
     }
 
     @Test

@@ -43,8 +43,10 @@ public final class Principals {
             return Optional.of(principal + " matches no client: the types of principals are User and Group.");
         }
         String name = principal.substring(user.length());
-        boolean hasType = name.startsWith(user) || name.startsWith("Group:");
-        return hasType || isPattern(name)
+        boolean hasType = name.matches("(?i)(user|group):.*");
+        // The subject of a certificate has commas too, but also equals signs.
+        boolean isList = name.contains(",") && !name.contains("=");
+        return hasType || isList || isPattern(name)
                 ? Optional.of(principal + " matches only a user whose name is exactly '" + name
                         + "'. Name each user or a group instead.")
                 : Optional.empty();

@@ -45,4 +45,21 @@ class AclPatternsTest {
     void acceptsAnOrdinaryDenial(ResourceType type, String name, String host) {
         assertThat(refusal(type, name, host, AclPermissionType.DENY)).isEmpty();
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            User:group:temps   | true
+            User:user:ann      | true
+            User:ann, bob      | true
+            User:CN=ann,O=shop | false
+            User:sso:ann       | false
+            Group:Sales, North | false
+            """)
+    void refusesADenialForAListOfUsersOrAMistypedType(String principal, boolean isRefused) {
+        var denial = new AclBinding(
+                AclPatterns.of(ResourceType.TOPIC, "hr.*"),
+                new AccessControlEntry(principal, "*", AclOperation.READ, AclPermissionType.DENY));
+
+        assertThat(AclPatterns.refusal(denial).isPresent()).isEqualTo(isRefused);
+    }
 }

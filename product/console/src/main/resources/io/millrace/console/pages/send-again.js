@@ -4,6 +4,7 @@ import { post } from './api.js';
 import { h, show, note } from './dom.js';
 import { plural } from './format.js';
 import { ask, input } from './forms.js';
+import { inOrderOfWriting } from './record-order.js';
 
 const COPIES_PER_REQUEST = 20;
 /** The headers in which a dead letter names its topic: those of share groups and queries, Kafka Connect, Kafka Streams and Spring. */
@@ -22,7 +23,7 @@ function proposal(topic, origins) {
 
 /** After a failure, the next press continues with the records that were not sent. @param {string} topic @param {StoredRecord[]} records */
 export function sendAgain(topic, records) {
-  const positions = records.toSorted((a, b) => a.offset - b.offset).map(record => `${record.partition}:${record.offset}`);
+  const positions = inOrderOfWriting(records).map(record => `${record.partition}:${record.offset}`);
   const origins = headerValues(records, ORIGIN_HEADERS), [group] = headerValues(records, ['__dlq.errors.group']);
   const empty = origins.length && records.filter(record => !record.key && !record.value).length;
   let sent = 0;

@@ -247,6 +247,28 @@ class ConsoleIT {
     }
 
     @Test
+    void sendsTheRecordsOfAKeyThatHasChangedItsPartitionInOrder() throws Exception {
+        JavaClients clients = new JavaClients(broker.bootstrap());
+        String grown = clients.createTopic("grown", 2);
+        String target = clients.createTopic("merged", 1);
+        long now = System.currentTimeMillis();
+        try (var producer = clients.producer(Map.of())) {
+            producer.send(new ProducerRecord<>(grown, 0, now - 2, "key", "first"))
+                    .get();
+            producer.send(new ProducerRecord<>(grown, 0, now - 3, "key", "second"))
+                    .get();
+            producer.send(new ProducerRecord<>(grown, 1, now - 1, "key", "third"))
+                    .get();
+        }
+        browser.open(address + "#/messages/" + grown);
+        browser.press("Send 3 again");
+        browser.enter("To topic", target);
+        browser.press("Send");
+        browser.awaitText("Sent 3 of 3");
+        assertThat(clients.readAll(target, 1)).map(copy -> copy.value()).containsExactly("first", "second", "third");
+    }
+
+    @Test
     void sendsFilteredRecordsAgainAndPurges() throws Exception {
         JavaClients clients = new JavaClients(broker.bootstrap());
         String failed = clients.createTopic("failed", 1);

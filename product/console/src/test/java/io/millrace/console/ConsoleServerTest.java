@@ -442,6 +442,9 @@ class ConsoleServerTest {
         assertThat(console.get("topic?topic=by-hand")).contains("'end':22");
         assertThat(console.post("send-again", "{'topic':'by-crc32','target':'by-hand','records':'0:0'}"))
                 .contains("'sent':0", "--keep-partitions");
+        assertThat(console.send("produce", "{'topic':'by-hand','key':'k1'}")).contains("could miss its key");
+        console.post("produce", "{'topic':'by-hand','key':'k1','partition':2}");
+        console.post("produce", "{'topic':'by-hand','key':'new','value':'v'}");
     }
 
     @Test

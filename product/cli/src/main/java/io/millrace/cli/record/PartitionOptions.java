@@ -48,7 +48,7 @@ final class PartitionOptions {
      * Returns the record with the partition of its key, unless it has a partition. Reads the latest keys of the topic before the first one.
      *
      * @param isCopy true if the record was read from a topic, so that its key must stay with its earlier records
-     * @throws CliException for a copy, if the keys of the topic fit no known partitioner
+     * @throws CliException for a copy or a tombstone, if the keys of the topic fit no known partitioner
      */
     ProducerRecord<byte[], byte[]> place(
             ProducerRecord<byte[], byte[]> next,
@@ -68,6 +68,11 @@ final class PartitionOptions {
                     "The latest keys of " + next.topic()
                             + " fit neither murmur2, crc32 nor fnv1a, so a key could end up in two"
                             + " partitions. Add --keep-partitions for the partition numbers of the originals, or --partitioner murmur2.");
+        }
+        if (next.value() == null && fitsNoPartitioner) {
+            throw CliException.usage("The latest keys of " + next.topic()
+                    + " fit neither murmur2, crc32 nor fnv1a, so a tombstone could miss its key. Add --partition with the"
+                    + " partition of the key, or --partitioner with that of the key's producer.");
         }
         return placeBy(Objects.requireNonNullElse(partitioner, KeyPartitioner.MURMUR2), next, producer);
     }

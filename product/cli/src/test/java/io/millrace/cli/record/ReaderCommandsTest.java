@@ -251,6 +251,9 @@ class ReaderCommandsTest {
         assertThat(cluster.run(ExitCode.USAGE, "replay custom --into custom")).contains("--keep-partitions");
         assertThat(cluster.run("replay custom --into custom --keep-partitions")).contains("Sent 16 records");
         assertThat(places("custom")).hasSize(16);
+        String delete = "produce custom --key k1 --null-marker null --file " + file("null");
+        assertThat(cluster.run(ExitCode.USAGE, delete)).contains("could miss its key");
+        cluster.run(delete + " --partition 1");
         cluster.run("produce custom --key k --file " + file("v"));
     }
 

@@ -35,8 +35,11 @@ final class KeyPlacement implements FetchedBatches.Visitor {
         this.topic = topic;
     }
 
-    /** @param isCopy true if the record was read from a topic, so that its key must stay with its earlier records */
-    int partition(byte[] key, boolean isCopy) throws ConsoleException, IOException {
+    /**
+     * @param isCopy true if the record was read from a topic, so that its key must stay with its earlier records
+     * @param isTombstone true if the record has no value, so that it deletes its key only in the same partition
+     */
+    int partition(byte[] key, boolean isCopy, boolean isTombstone) throws ConsoleException, IOException {
         int count = topic.partitions().size();
         // A writer needs no permission to read, and then writes as Java's producer does.
         if (!isSampled && count > 1 && view.allows(AclOperation.READ, ResourceType.TOPIC, topic.name())) {
@@ -48,6 +51,11 @@ final class KeyPlacement implements FetchedBatches.Visitor {
             throw new ConsoleException("The latest keys of " + topic.name()
                     + " fit neither murmur2, crc32 nor fnv1a, so a key could end up in two partitions. Use 'millrace replay'"
                     + " with --keep-partitions or --partitioner murmur2");
+        }
+        if (isTombstone && found.isEmpty()) {
+            throw new ConsoleException("The latest keys of " + topic.name()
+                    + " fit neither murmur2, crc32 nor fnv1a, so the tombstone could miss its key. Search for the key, and"
+                    + " enter its partition");
         }
         return found.orElse(KeyPartitioner.MURMUR2).partition(key, count);
     }

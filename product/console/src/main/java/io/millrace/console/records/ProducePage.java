@@ -59,6 +59,9 @@ public record ProducePage(ConsoleView view) {
                 bytes(request, RecordPart.KEY),
                 bytes(request, RecordPart.VALUE),
                 headers(request));
+        if (entry.key() != null && entry.value() == null) {
+            requireOneKeySchema(request, topic);
+        }
         int named = namedPartition(request, topic);
         return write(topic, named >= 0 ? named : partition(topic, new KeyPlacement(view, topic), entry, false), entry);
     }
@@ -99,6 +102,18 @@ public record ProducePage(ConsoleView view) {
                     .put("throttled", true);
         } catch (ConsoleException | IOException | ApiException e) {
             return new JsonObject().put("sent", sent).put("failure", e.getMessage());
+        }
+    }
+
+    /** Compaction compares the bytes of keys, and those include the id of the schema. */
+    private void requireOneKeySchema(ConsoleRequest request, TopicImage topic) throws ConsoleException, IOException {
+        Optional<String> subject = request.find("keySubject");
+        if (subject.isPresent() && view.registry().versions(subject.get(), true).size() > 1) {
+            throw new ConsoleException(
+                    subject.get() + " has several versions, and a tombstone deletes only a key that was"
+                            + " written with the same one. Open the record to see its schema, and run: echo null | millrace produce "
+                            + topic.name() + " --null-marker null --key KEY --key-schema " + subject.get()
+                            + " --key-schema-version VERSION");
         }
     }
 
@@ -176,7 +191,7 @@ public record ProducePage(ConsoleView view) {
         byte[] key = Utils.toNullableArray(entry.key());
         return key == null
                 ? ThreadLocalRandom.current().nextInt(topic.partitions().size())
-                : placement.partition(key, isCopy);
+                : placement.partition(key, isCopy, entry.value() == null);
     }
 
     /** Encodes the key or value with the latest schema of {@code keySubject} or {@code valueSubject}, or else as UTF-8. */

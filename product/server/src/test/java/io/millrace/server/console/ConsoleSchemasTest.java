@@ -104,6 +104,18 @@ class ConsoleSchemasTest {
         return "{'topic':'%1$s','valueSubject':'%1$s-value','value':'%2$s'}".formatted(topic, json.replace("'", "\\'"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"own", "external"})
+    void refusesATombstoneIfItsKeyCanHaveSeveralSchemas(String registry) throws Exception {
+        ConsoleClient admin = admin(registry);
+        admin.createTopic("keyed", 1);
+        String order = "{'topic':'keyed','keySubject':'orders-value','key':{'id':1,'total':{'amount':1}}%s}";
+
+        assertThat(admin.send("produce", order.formatted(""))).contains("--key-schema-version");
+        admin.post("produce", order.formatted(",'value':'v'"));
+        admin.post("produce", "{'topic':'keyed','keySubject':'shared/money','key':{'amount':1}}");
+    }
+
     @AfterAll
     static void close() {
         HTTP.shutdownNow();

@@ -1,5 +1,6 @@
 package io.millrace.formats.avro;
 
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.avro.LogicalTypes;
@@ -7,6 +8,16 @@ import org.apache.avro.Schema;
 
 /** Finds the changes of a logical type after which the same bytes mean another value. Apache Avro resolves them without an error. */
 final class AvroLogicalChanges {
+    /** Debezium names the unit of a plain number in {@code connect.name}, and declares no logical type. */
+    private static final Map<String, String> DEBEZIUM_TIMES = Map.of(
+            "io.debezium.time.Date", "date",
+            "io.debezium.time.Time", "time-millis",
+            "io.debezium.time.MicroTime", "time-micros",
+            "io.debezium.time.NanoTime", "time-nanos",
+            "io.debezium.time.Timestamp", "timestamp-millis",
+            "io.debezium.time.MicroTimestamp", "timestamp-micros",
+            "io.debezium.time.NanoTimestamp", "timestamp-nanos");
+
     private AvroLogicalChanges() {}
 
     /** @param reader a type that can read the writer's bytes */
@@ -33,6 +44,6 @@ final class AvroLogicalChanges {
     private static String meaning(Schema type) {
         return AvroLogicalValues.declaresDecimal(type)
                 ? "decimal with scale " + Objects.requireNonNullElse(type.getObjectProp("scale"), 0)
-                : AvroLogicalValues.name(type);
+                : DEBEZIUM_TIMES.getOrDefault(String.valueOf(type.getProp("connect.name")), AvroLogicalValues.name(type));
     }
 }

@@ -64,6 +64,10 @@ class AvroCompatibilityTest {
             {'type':'long','logicalType':'time-micros'} | {'type':'int','logicalType':'time-millis'} | as another value
             {'type':'long','logicalType':'timestamp-millis'} | 'long' |
             'long' | {'type':'int','logicalType':'date'} |
+            {'type':'long','connect.name':'io.debezium.time.MicroTimestamp'} | {'type':'long','connect.name':'io.debezium.time.Timestamp'} | timestamp-micros would read the writer's timestamp-millis
+            {'type':'long','logicalType':'timestamp-millis'} | {'type':'long','connect.name':'io.debezium.time.MicroTimestamp'} | as another value
+            {'type':'long','logicalType':'timestamp-millis'} | {'type':'long','connect.name':'io.debezium.time.Timestamp'} |
+            'long' | {'type':'long','connect.name':'io.debezium.time.Timestamp'} |
             {'type':'string','logicalType':'uuid'} | {'type':'string','logicalType':'varchar'} |
             """)
     void comparesTypes(String reader, String writer, String problem) throws Exception {

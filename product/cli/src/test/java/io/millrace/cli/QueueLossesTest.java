@@ -222,6 +222,16 @@ class QueueLossesTest {
     }
 
     @Test
+    void depthDoesNotCountJobsThatWaitForTheirLetterAsReady() {
+        send("stuck", 3);
+
+        settle("stuck", "stuck", "reject", 2);
+
+        InProcessCommands.eventually(() -> assertThat(call(request("queues/stuck/depth?topic=stuck")))
+                .contains("\"unfinished\":3,\"locked\":0,\"ready\":1"));
+    }
+
+    @Test
     void emptyDeadLetterTopicDropsTheJobsThatHttpWorkersGiveUp() {
         send("dropping", 2);
         settle("dropping", "dropping", "reject", 1);
@@ -399,6 +409,23 @@ class QueueLossesTest {
             sendAged(topic, 8, "old");
             awaitLogStart(topic, round);
         }
+    }
+
+    @Test
+    void retentionSparesTheJobsOfATopicThatIsAddedWhileWorkersRun() {
+        commands.run("queue create growing --topic growing");
+        send("growing", 3);
+        settle("growing", "growing", "accept", 1);
+
+        commands.run("queue create growing --topic growing2");
+        commands.run("queue create growing --topic growing");
+        sendAged("growing2", 8, "job");
+
+        awaitRetentionCheck();
+        assertThat(post("queues/growing/receive?wait=50s&topic=growing2", "").findValuesAsText("offset"))
+                .containsExactly("0");
+        assertThat(post("queues/growing/receive?wait=50s&topic=growing", "").findValuesAsText("offset"))
+                .containsExactly("1");
     }
 
     @Test
@@ -602,13 +629,16 @@ class QueueLossesTest {
         }
     }
 
-    private JsonNode post(String path, String body) {
+    private HttpRequest.Builder request(String path) {
         URI uri = URI.create(broker.httpUrl().orElseThrow() + "/v1/" + path);
         String login = Base64.getEncoder().encodeToString("worker:secret".getBytes(StandardCharsets.UTF_8));
+        return HttpRequest.newBuilder(uri).header("Authorization", "Basic " + login);
+    }
+
+    private JsonNode post(String path, String body) {
         try {
             return new JsonMapper()
-                    .readTree(call(HttpRequest.newBuilder(uri)
-                            .header("Authorization", "Basic " + login)
+                    .readTree(call(request(path)
                             .POST(HttpRequest.BodyPublishers.ofString(body))));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -27,8 +27,9 @@ public record ShareCounts(List<Row> rows, List<Integer> missingBrokers) {
      * @param locked a member is processing them
      * @param delivered accepted or given up, while an earlier record is not
      * @param waiting no member has them
+     * @param givenUp those of the waiting ones that no member will get, because they only wait for their dead letter
      */
-    public record Counts(long locked, long delivered, long waiting) {}
+    public record Counts(long locked, long delivered, long waiting, long givenUp) {}
 
     /** The partitions in which records wait for a time or a key. */
     public Map<TopicPartition, ShareWaits> waitsByPartition() {

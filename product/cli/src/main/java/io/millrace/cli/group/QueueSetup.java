@@ -79,7 +79,7 @@ public final class QueueSetup {
         return "earliest".equalsIgnoreCase(settings.get(RESET));
     }
 
-    /** Lets the group know its topic, so that the backlog shows before the first worker. Returns a warning if that fails. */
+    /** Lets the group know its topic, so that retention spares the jobs, and the backlog shows, before the first worker. Returns a warning if that fails. */
     public static Optional<String> start(Admin admin, String group, String jobs, boolean isNew) {
         try {
             var reader = new OffsetReader(admin);
@@ -94,8 +94,8 @@ public final class QueueSetup {
                     .call(StartQueueCall.TYPE, new StartQueueCall.Request(group, jobs, starts));
             return Optional.empty();
         } catch (ApiException e) {
-            return Optional.of("The group shows the jobs of topic " + jobs
-                    + " only after its first worker has connected: " + e.getMessage());
+            return Optional.of("Retention spares the jobs of topic " + jobs
+                    + ", and the group shows them, only after its first worker has connected: " + e.getMessage());
         }
     }
 }

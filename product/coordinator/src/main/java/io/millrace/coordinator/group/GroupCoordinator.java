@@ -91,6 +91,9 @@ public interface GroupCoordinator extends ShardElectionListener, AutoCloseable {
     CompletableFuture<ShareGroupPartitions> changeSharePartitions(
             String groupId, List<ShareStateTopic> added, Set<Uuid> removedTopics);
 
+    /** As {@link #changeSharePartitions}, but also for a group with members. The caller must not move an offset that they use. */
+    CompletableFuture<ShareGroupPartitions> addSharePartitions(String groupId, ShareStateTopic added);
+
     CompletableFuture<JoinGroupResponseData> joinGroup(GroupClient client, JoinGroupRequestData request);
 
     CompletableFuture<SyncGroupResponseData> syncGroup(GroupClient client, SyncGroupRequestData request);

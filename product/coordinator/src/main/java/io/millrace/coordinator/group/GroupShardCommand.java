@@ -111,11 +111,16 @@ public sealed interface GroupShardCommand {
     record FindSharePartitions(String groupId, ReplyHandle<ShareGroupPartitions> replyHandle)
             implements GroupShardCommand {}
 
-    /** Changes which partitions of a share group have delivery state. */
+    /**
+     * Changes which partitions of a share group have delivery state.
+     *
+     * @param needsEmptyGroup false if no state changes that a member may use
+     */
     record ChangeSharePartitions(
             String groupId,
             List<ShareStateTopic> added,
             Set<Uuid> removedTopics,
+            boolean needsEmptyGroup,
             ReplyHandle<ShareGroupPartitions> replyHandle)
             implements GroupShardCommand {}
 

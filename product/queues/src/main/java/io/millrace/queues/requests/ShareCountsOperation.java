@@ -14,6 +14,7 @@ import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareState;
 import io.millrace.coordinator.share.ShareStateRequest;
 import io.millrace.coordinator.share.ShareStateStore;
+import io.millrace.coordinator.share.StateBatch;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.replication.partition.Partition;
 import java.util.List;
@@ -118,7 +119,11 @@ public record ShareCountsOperation(ShareStateStore states, ShareRequests request
                     // The stored start follows the log start only at the next fetch.
                     long waiting =
                             end.offset() - Math.max(logStart, state.startOffset() + state.finishedCount()) - locked;
-                    return Optional.of(new ShareCounts.Counts(locked, state.finishedCount(), Math.max(0, waiting)));
+                    long givenUp = state.batches().stream()
+                            .filter(batch -> batch.deliveryState() == StateBatch.ARCHIVING)
+                            .mapToLong(batch -> Math.max(0, batch.lastOffset() + 1 - Math.max(logStart, batch.firstOffset())))
+                            .sum();
+                    return Optional.of(new ShareCounts.Counts(locked, state.finishedCount(), Math.max(0, waiting), givenUp));
                 });
     }
 }

@@ -21,15 +21,14 @@ import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.OperationType.Empty;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Gives a share group a start offset in the partitions of a topic that have none, so that its backlog is known before the first worker.
- * Unlike AlterShareGroupOffsets, it never moves an offset. It leaves a group with members to them.
+ * Gives a share group a start offset in the partitions of a topic that have none, so that retention spares its jobs, and its backlog
+ * is known, before the first worker. Unlike AlterShareGroupOffsets, it never moves an offset, so the group may have members.
  */
 public record StartQueueOperation(GroupCoordinator groups, ShareStateStore states)
         implements Operation<Request, Empty> {
@@ -76,12 +75,8 @@ public record StartQueueOperation(GroupCoordinator groups, ShareStateStore state
                         Errors.UNKNOWN_TOPIC_OR_PARTITION.exception("There is no topic " + request.topic() + '.'));
         List<Integer> partitions =
                 IntStream.range(0, topic.partitions().size()).boxed().toList();
-        return groups.changeSharePartitions(
-                        request.group(), List.of(new ShareStateTopic(topic.id(), topic.name(), partitions)), Set.of())
+        return groups.addSharePartitions(request.group(), new ShareStateTopic(topic.id(), topic.name(), partitions))
                 .thenCompose(changed -> {
-                    if (changed.error() == Errors.NON_EMPTY_GROUP) {
-                        return CompletableFuture.completedFuture(new Empty());
-                    }
                     changed.error().maybeThrow();
                     return Futures.allOf(partitions.stream()
                                     .map(index -> start(

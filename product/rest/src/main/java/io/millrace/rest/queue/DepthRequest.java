@@ -68,11 +68,14 @@ record DepthRequest(RestCall call, String group, String topic) {
         long notDue = counts.waitsByPartition().values().stream()
                 .mapToLong(ShareWaits::total)
                 .sum();
+        long givenUp = counts.byPartition().values().stream()
+                .mapToLong(ShareCounts.Counts::givenUp)
+                .sum();
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("unfinished", unfinished)
                 .put("locked", locked)
-                .put("ready", Math.max(0, unfinished - locked - notDue));
+                .put("ready", Math.max(0, unfinished - locked - notDue - givenUp));
         DeadLetterReport.of(operations, group)
                 .filter(DeadLetterReport.Row::isComplete)
                 .ifPresent(letters -> json.put("deadLetters", letters.count()));

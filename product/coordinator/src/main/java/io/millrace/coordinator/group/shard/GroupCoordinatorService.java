@@ -250,7 +250,15 @@ public final class GroupCoordinatorService extends ShardedCoordinator implements
         return submit(
                 groupId,
                 ShareGroupPartitions::failed,
-                replyHandle -> new GroupShardCommand.ChangeSharePartitions(groupId, added, removedTopics, replyHandle));
+                replyHandle -> new GroupShardCommand.ChangeSharePartitions(groupId, added, removedTopics, true, replyHandle));
+    }
+
+    @Override
+    public CompletableFuture<ShareGroupPartitions> addSharePartitions(String groupId, ShareStateTopic added) {
+        return submit(
+                groupId,
+                ShareGroupPartitions::failed,
+                replyHandle -> new GroupShardCommand.ChangeSharePartitions(groupId, List.of(added), Set.of(), false, replyHandle));
     }
 
     @Override

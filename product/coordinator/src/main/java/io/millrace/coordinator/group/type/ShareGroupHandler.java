@@ -114,7 +114,7 @@ public final class ShareGroupHandler implements GroupTypeHandler {
         } else if (group == null && !command.added().isEmpty()) {
             state = ShareGroupState.create(groupId);
         }
-        if (state == null || !state.isEmpty()) {
+        if (state == null || (command.needsEmptyGroup() && !state.isEmpty())) {
             return GroupResults.reply(
                     command.replyHandle(),
                     ShareGroupPartitions.failed(state == null ? Errors.GROUP_ID_NOT_FOUND : Errors.NON_EMPTY_GROUP));
@@ -123,7 +123,7 @@ public final class ShareGroupHandler implements GroupTypeHandler {
         return GroupResults.atomic(
                 GroupResults.logged(List.of(record)),
                 command.replyHandle(),
-                new ShareGroupPartitions(Errors.NONE, false, Objects.requireNonNull(record.value())));
+                new ShareGroupPartitions(Errors.NONE, !state.isEmpty(), Objects.requireNonNull(record.value())));
     }
 
     /** Runs a scheduled check. Does nothing if the group was deleted. */

@@ -75,7 +75,7 @@ final class HttpApiBroker implements AutoCloseable {
                 broker.users(),
                 metadata,
                 _ -> HttpApiBroker::emptyRegistry,
-                topic -> SizeLimits.of(broker.topicSettings(topic)),
+                broker::topicSettings,
                 () -> broker.config().autoCreatesTopics(metadata.image()),
                 RestSettings.of(broker.config().brokerValues(metadata.image()))));
         PasswordLogins passwords = broker::checkPassword;

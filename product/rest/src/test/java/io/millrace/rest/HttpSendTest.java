@@ -182,7 +182,27 @@ class HttpSendTest {
     }
 
     @Test
-    void refusesTimestampsInSeconds() {
+    void refusesRecordsThatRetentionWouldDeleteAtOnce() throws Exception {
+        String old = "timestamp=2024-01-01T00:00:00Z";
+        assertThat(client.send("aged", old, "x")).startsWith("422").contains("--topic aged retention.ms=-1");
+        assertThat(client.send("aged", "format=records", "{'value':'a'}\n{'value':'b','timestamp':1700000000000}"))
+                .startsWith("422")
+                .contains("Record 2");
+        assertThat(client.post("/v3/clusters/c/topics/aged/records", "{'timestamp':1700000000000}")).startsWith("422");
+        assertThat(client.send("aged", "timestamp=" + (System.currentTimeMillis() - 6 * 86_400_000L), "x"))
+                .isEqualTo("200 {'partition':0,'offset':0}");
+
+        create("aged-brief", 1, Map.of("retention.ms", "1"));
+        assertThat(client.send("aged-brief", "key=k", "x")).startsWith("200");
+        for (var kept : Map.of("retention.ms", "-1", "cleanup.policy", "compact", "message.timestamp.type", "LogAppendTime").entrySet()) {
+            create("aged-" + kept.getValue(), 1, Map.ofEntries(kept));
+            assertThat(client.send("aged-" + kept.getValue(), old + "&key=k", "x")).startsWith("200");
+        }
+    }
+
+    @Test
+    void refusesTimestampsInSeconds() throws Exception {
+        create("times", 1, Map.of("retention.ms", "-1"));
         String path = "/v3/clusters/c/topics/times/records";
         assertThat(client.send("times", "timestamp=1767225600", "x"))
                 .startsWith("422")
@@ -319,7 +339,8 @@ class HttpSendTest {
     }
 
     @Test
-    void servesTheRestProxyWithoutRoundingNumbers() {
+    void servesTheRestProxyWithoutRoundingNumbers() throws Exception {
+        create("proxy", 1, Map.of("retention.ms", "-1"));
         String numbers = "[9007199254740993,0.12345678901234567890,1e400]";
         assertThat(client.post(
                         "/topics/proxy",

@@ -17,7 +17,6 @@ import io.millrace.network.user.QuotaWaits;
 import io.millrace.network.user.UserRequests;
 import io.millrace.registry.http.RegistryService;
 import io.millrace.rest.RestSources;
-import io.millrace.rest.SizeLimits;
 import io.millrace.rest.routes.RouteTable;
 import io.millrace.security.oidc.OidcClient;
 import io.millrace.security.tls.ListenerTls;
@@ -100,8 +99,7 @@ record HttpSetup(
                 broker,
                 metadata.log(),
                 registry.router()::transport,
-                topic -> SizeLimits.of(
-                        storage.topicSettings().settings(metadata.log().image(), topic)),
+                topic -> storage.topicSettings().settings(metadata.log().image(), topic),
                 () -> metadata.config()
                         .brokerValues(metadata.log().image())
                         .bool(BrokerConfigs.AUTO_CREATE_TOPICS_ENABLE),

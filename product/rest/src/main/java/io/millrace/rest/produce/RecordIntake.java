@@ -9,6 +9,8 @@ import io.millrace.http.HttpCall;
 import io.millrace.http.RequestGuard;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.network.user.ThrottledException;
+import io.millrace.replication.partition.TopicSettings;
+import io.millrace.rest.SizeLimits;
 import io.millrace.rest.RestCall;
 import io.millrace.rest.RestException;
 import io.millrace.rest.RestSources;
@@ -116,11 +118,13 @@ public final class RecordIntake {
                 call.http().eventLoop(),
                 loop -> new SharedBatches(loop, call.sources().metadata()::image, producerIds::next));
         return call.http().onEventLoop(new TargetTopic(call, name).find()).thenCompose(topic -> {
+            TopicSettings settings = call.sources().topicSettings().apply(name);
+            RecordTimestamps.requireKept(records, name, settings, System.currentTimeMillis());
             var write = new RequestWrite(
                     call.requests(),
                     topic,
                     records,
-                    call.sources().sizeLimits().apply(name),
+                    SizeLimits.of(settings),
                     call.http().abandoned()::isDone);
             try {
                 for (RequestWrite.Part part : write.parts()) {

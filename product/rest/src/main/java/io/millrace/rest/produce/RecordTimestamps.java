@@ -6,7 +6,12 @@ import com.google.common.primitives.Longs;
 import io.millrace.formats.schema.AmbiguousValueException;
 import io.millrace.formats.schema.InputNotation;
 import io.millrace.rest.RestException;
+import io.millrace.protocol.TimeRetention;
+import io.millrace.replication.partition.TopicSettings;
 import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.List;
+import org.apache.kafka.common.record.TimestampType;
 
 /** Reads timestamps as {@code produce} does. It refuses Unix seconds: as ms they are in 1970, so retention would delete the record at once. */
 public final class RecordTimestamps {
@@ -16,7 +21,27 @@ public final class RecordTimestamps {
 
     private static final long RECENT_MS_MAX = 4_100_000_000_000L;
 
+    /** A record without a time of its own has that of its request, which may have taken a while. */
+    private static final long AGE_MS_MIN = 60_000;
+
     private RecordTimestamps() {}
+
+    /** Throws a {@link RestException} if retention would delete one of the records as soon as it is stored. */
+    static void requireKept(List<OutgoingRecord> records, String topic, TopicSettings settings, long nowMs) {
+        if (!settings.log().cleanup().deletes() || settings.log().timestampType() == TimestampType.LOG_APPEND_TIME) {
+            return;
+        }
+        var retention = new TimeRetention(settings.log().retentionMs());
+        for (int i = 0; i < records.size(); i++) {
+            long timeMs = records.get(i).timestampMs();
+            if (nowMs - timeMs > AGE_MS_MIN && retention.hasExpired(timeMs, nowMs)) {
+                throw new RestException(422, "Record " + (i + 1) + " has the time " + Instant.ofEpochMilli(timeMs)
+                        + ", and topic " + topic + " has retention.ms=" + retention.retentionMs()
+                        + ", so retention would delete it. Nothing is stored. Leave out the timestamp, or to keep such records, run: millrace config set --topic "
+                        + topic + " retention.ms=-1");
+            }
+        }
+    }
 
     /** Returns ms since 1970, or throws a {@link RestException}. */
     public static long parse(String text) {

@@ -637,9 +637,7 @@ class QueueLossesTest {
 
     private JsonNode post(String path, String body) {
         try {
-            return new JsonMapper()
-                    .readTree(call(request(path)
-                            .POST(HttpRequest.BodyPublishers.ofString(body))));
+            return new JsonMapper().readTree(call(request(path).POST(HttpRequest.BodyPublishers.ofString(body))));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

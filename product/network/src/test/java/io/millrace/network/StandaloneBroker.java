@@ -189,7 +189,7 @@ public final class StandaloneBroker implements AutoCloseable {
                 base.retentionBytes(),
                 base.fileDeleteDelayMs(),
                 values.intValue(TopicConfig.MAX_MESSAGE_BYTES_CONFIG),
-                TimestampType.CREATE_TIME,
+                TimestampType.forName(values.string(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG)),
                 Tiering.OFF);
         CompressionType codec =
                 values.string(TopicConfig.COMPRESSION_TYPE_CONFIG).equals("lz4") ? CompressionType.LZ4 : null;

@@ -188,15 +188,19 @@ class HttpSendTest {
         assertThat(client.send("aged", "format=records", "{'value':'a'}\n{'value':'b','timestamp':1700000000000}"))
                 .startsWith("422")
                 .contains("Record 2");
-        assertThat(client.post("/v3/clusters/c/topics/aged/records", "{'timestamp':1700000000000}")).startsWith("422");
+        assertThat(client.post("/v3/clusters/c/topics/aged/records", "{'timestamp':1700000000000}"))
+                .startsWith("422");
         assertThat(client.send("aged", "timestamp=" + (System.currentTimeMillis() - 6 * 86_400_000L), "x"))
                 .isEqualTo("200 {'partition':0,'offset':0}");
 
         create("aged-brief", 1, Map.of("retention.ms", "1"));
         assertThat(client.send("aged-brief", "key=k", "x")).startsWith("200");
-        for (var kept : Map.of("retention.ms", "-1", "cleanup.policy", "compact", "message.timestamp.type", "LogAppendTime").entrySet()) {
+        for (var kept : Map.of(
+                        "retention.ms", "-1", "cleanup.policy", "compact", "message.timestamp.type", "LogAppendTime")
+                .entrySet()) {
             create("aged-" + kept.getValue(), 1, Map.ofEntries(kept));
-            assertThat(client.send("aged-" + kept.getValue(), old + "&key=k", "x")).startsWith("200");
+            assertThat(client.send("aged-" + kept.getValue(), old + "&key=k", "x"))
+                    .startsWith("200");
         }
     }
 

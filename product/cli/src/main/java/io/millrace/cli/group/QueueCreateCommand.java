@@ -140,8 +140,9 @@ final class QueueCreateCommand extends AdminCommand {
         if (topic != null && QueueSetup.startsAtBeginning(settings)) {
             QueueSetup.start(admin, group, topic, created.contains(topic)).ifPresent(this::warn);
         } else if (isNew) {
-            warn("Until the first worker of this queue connects, retention does not spare its jobs, and commands, metrics and alerts show no backlog."
-                    + (topic == null ? " To change that now, run the command again with --topic TOPIC." : ""));
+            warn(
+                    "Until the first worker of this queue connects, retention does not spare its jobs, and commands, metrics and alerts show no backlog."
+                            + (topic == null ? " To change that now, run the command again with --topic TOPIC." : ""));
         }
         risks.forEach(risk -> warn(risk.finding() + ' ' + risk.action()));
         var text = new StringBuilder();

@@ -44,6 +44,7 @@ final class AvroLogicalChanges {
     private static String meaning(Schema type) {
         return AvroLogicalValues.declaresDecimal(type)
                 ? "decimal with scale " + Objects.requireNonNullElse(type.getObjectProp("scale"), 0)
-                : DEBEZIUM_TIMES.getOrDefault(String.valueOf(type.getProp("connect.name")), AvroLogicalValues.name(type));
+                : DEBEZIUM_TIMES.getOrDefault(
+                        String.valueOf(type.getProp("connect.name")), AvroLogicalValues.name(type));
     }
 }

@@ -121,9 +121,11 @@ public record ShareCountsOperation(ShareStateStore states, ShareRequests request
                             end.offset() - Math.max(logStart, state.startOffset() + state.finishedCount()) - locked;
                     long givenUp = state.batches().stream()
                             .filter(batch -> batch.deliveryState() == StateBatch.ARCHIVING)
-                            .mapToLong(batch -> Math.max(0, batch.lastOffset() + 1 - Math.max(logStart, batch.firstOffset())))
+                            .mapToLong(batch ->
+                                    Math.max(0, batch.lastOffset() + 1 - Math.max(logStart, batch.firstOffset())))
                             .sum();
-                    return Optional.of(new ShareCounts.Counts(locked, state.finishedCount(), Math.max(0, waiting), givenUp));
+                    return Optional.of(
+                            new ShareCounts.Counts(locked, state.finishedCount(), Math.max(0, waiting), givenUp));
                 });
     }
 }

@@ -73,7 +73,8 @@ public final class OtlpLogsRequest implements RecordIntake.BodyFormat {
                                 "The content type '" + type + "' is not supported. Use " + PROTOBUF + " or " + JSON);
                     }
                     String topic = call.query().text("topic").orElse(DEFAULT_TOPIC);
-                    SizeLimits limits = SizeLimits.of(call.sources().topicSettings().apply(topic));
+                    SizeLimits limits =
+                            SizeLimits.of(call.sources().topicSettings().apply(topic));
                     return intake.serve(call, topic, new OtlpLogsRequest(type.equals(PROTOBUF), topic, limits));
                 },
                 OtlpLogsRequest::error);

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.primitives.Longs;
 import io.millrace.formats.schema.AmbiguousValueException;
 import io.millrace.formats.schema.InputNotation;
-import io.millrace.rest.RestException;
 import io.millrace.protocol.TimeRetention;
 import io.millrace.replication.partition.TopicSettings;
+import io.millrace.rest.RestException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.List;
@@ -35,10 +35,12 @@ public final class RecordTimestamps {
         for (int i = 0; i < records.size(); i++) {
             long timeMs = records.get(i).timestampMs();
             if (nowMs - timeMs > AGE_MS_MIN && retention.hasExpired(timeMs, nowMs)) {
-                throw new RestException(422, "Record " + (i + 1) + " has the time " + Instant.ofEpochMilli(timeMs)
-                        + ", and topic " + topic + " has retention.ms=" + retention.retentionMs()
-                        + ", so retention would delete it. Nothing is stored. Leave out the timestamp, or to keep such records, run: millrace config set --topic "
-                        + topic + " retention.ms=-1");
+                throw new RestException(
+                        422,
+                        "Record " + (i + 1) + " has the time " + Instant.ofEpochMilli(timeMs)
+                                + ", and topic " + topic + " has retention.ms=" + retention.retentionMs()
+                                + ", so retention would delete it. Nothing is stored. Leave out the timestamp, or to keep such records, run: millrace config set --topic "
+                                + topic + " retention.ms=-1");
             }
         }
     }

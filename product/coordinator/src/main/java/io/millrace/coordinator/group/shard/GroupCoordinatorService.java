@@ -250,7 +250,8 @@ public final class GroupCoordinatorService extends ShardedCoordinator implements
         return submit(
                 groupId,
                 ShareGroupPartitions::failed,
-                replyHandle -> new GroupShardCommand.ChangeSharePartitions(groupId, added, removedTopics, true, replyHandle));
+                replyHandle ->
+                        new GroupShardCommand.ChangeSharePartitions(groupId, added, removedTopics, true, replyHandle));
     }
 
     @Override
@@ -258,7 +259,8 @@ public final class GroupCoordinatorService extends ShardedCoordinator implements
         return submit(
                 groupId,
                 ShareGroupPartitions::failed,
-                replyHandle -> new GroupShardCommand.ChangeSharePartitions(groupId, List.of(added), Set.of(), false, replyHandle));
+                replyHandle -> new GroupShardCommand.ChangeSharePartitions(
+                        groupId, List.of(added), Set.of(), false, replyHandle));
     }
 
     @Override

@@ -182,7 +182,7 @@ class RatisMetadataLogTest {
         assertThatThrownBy(() -> apply(log, topic(2))).hasCauseInstanceOf(KafkaStorageException.class);
         // The last command is rejected at once, while earlier ones can still wait for their result.
         CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
-                .handle((done, failure) -> done)
+                .handle((_, _) -> null)
                 .get(60, TimeUnit.SECONDS);
         long acknowledged = last.version()
                 + futures.stream()

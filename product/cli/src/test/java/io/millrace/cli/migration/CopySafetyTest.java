@@ -209,7 +209,9 @@ class CopySafetyTest {
         await().atMost(Duration.ofSeconds(60))
                 .untilAsserted(
                         () -> assertThat(source.run("group describe mailer")).containsPattern("mails +0 +2 +0 "));
-        assertThat(migrate(ExitCode.DONE, "--topic mails,dlq.mailer")).contains("--copied-since");
+        assertThat(migrate(ExitCode.DONE, "--topic mails,dlq.mailer"))
+                .containsOnlyOnce("which dead letters")
+                .contains("--copied-since");
         target.run("queue create mailer --topic mails");
 
         assertThat(target.run(ExitCode.FAILED, "queue redrive mailer")).contains("queue redrive mailer --copied-since");

@@ -164,20 +164,6 @@ public final class ClusterCopy {
     public void copyTopics(ClusterSnapshot snapshot, Consumer<List<TopicPartition>> check) {
         topics.copy(snapshot.topics(), sourceId, stopped, names -> TopicOrigins.read(target.admin(), names), check);
         prepared.addAll(running(snapshot).partitions());
-        warnOfDeadLetters(running(snapshot));
-    }
-
-    private void warnOfDeadLetters(ClusterSnapshot snapshot) {
-        Set<String> names = snapshot.topics().stream()
-                .filter(TopicDefinition::takesDeadLetters)
-                .map(TopicDefinition::name)
-                .collect(Collectors.toSet());
-        snapshot.ranges().stream()
-                .filter(range ->
-                        range.end() > 0 && names.contains(range.partition().topic()))
-                .forEach(range -> warnings.add("The target does not know which dead letters of "
-                        + range.partition().topic()
-                        + " the source has redriven. A redrive in the target gives those back too."));
     }
 
     /**

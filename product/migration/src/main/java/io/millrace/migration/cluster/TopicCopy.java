@@ -151,7 +151,7 @@ final class TopicCopy {
                     await(new ResourceWriter(admin)
                             .createTopics(List.of(created))
                             .topicId(topic.name())));
-            if (Boolean.parseBoolean(topic.own().get(TopicConfig.ERRORS_DEADLETTERQUEUE_GROUP_ENABLE_CONFIG))) {
+            if (topic.takesDeadLetters()) {
                 warnings.add(
                         "The copy does not know which dead letters were redriven. If it has some, the first"
                                 + " 'millrace queue redrive' of a queue needs --copied-since with the time of the last redrive in the source.");

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.ObjIntConsumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,16 @@ final class FieldSpellings {
 
     /** SQL numbers the names that differ only in case. */
     private static final Pattern NUMBERED = Pattern.compile("_\\d+$");
+
+    /** The functions that give a number or a time another unit. They hide nothing. */
+    private static final Set<String> CALCULATIONS =
+            Set.of("+", "-", "*", "/", "//", "to_timestamp", "epoch_ms", "make_timestamp");
+
+    /** These may be part of a calculation. Rounding alone can be a mask, as for a salary. */
+    private static final Set<String> ROUNDINGS = Set.of("round", "floor", "ceil");
+
+    /** The masked names without the calculated ones, as {@link #letters}. */
+    private final Set<String> hidden = new HashSet<>();
 
     /** The masked names, by their {@link #letters}. */
     private final Map<String, String> masks = new HashMap<>();
@@ -67,7 +78,16 @@ final class FieldSpellings {
                         .filter(name -> !node.path("relation_name").asText().isEmpty()
                                 || !RecordPlan.PARTS.contains(letters(name)));
         };
+        Set<String> calculated = Stream.concat(
+                        node.path("arguments").valueStream(),
+                        node.path("replace_list").valueStream())
+                .filter(FieldSpellings::isCalculation)
+                .map(edit -> edit.path(edit.has("key") ? "key" : "name").asText())
+                .collect(Collectors.toSet());
         names.filter(name -> !name.isEmpty()).forEach(name -> {
+            if (!calculated.contains(name)) {
+                hidden.add(letters(name));
+            }
             masks.put(letters(name), name);
             known.add(name);
         });
@@ -75,6 +95,12 @@ final class FieldSpellings {
             RecordPlan.changedNames(node).forEach(outerMasks::add);
         }
         node.forEach(this::addMasks);
+    }
+
+    private static boolean isCalculation(JsonNode edit) {
+        Set<String> functions = new HashSet<>(edit.findValuesAsText("function_name"));
+        functions.removeAll(ROUNDINGS);
+        return !functions.isEmpty() && CALCULATIONS.containsAll(functions) && edit.findValue("column_names") != null;
     }
 
     /** A patch is a STRUCT, a call of json_object, or JSON in text. */
@@ -87,9 +113,9 @@ final class FieldSpellings {
         return names.stream();
     }
 
-    /** Returns the masked names as {@link #letters}. */
+    /** Returns the names whose values must not stay in a row, as {@link #letters}. */
     Set<String> masks() {
-        return Set.copyOf(masks.keySet());
+        return Set.copyOf(hidden);
     }
 
     boolean hasMasks() {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,10 +56,12 @@ final class MaskedValues {
     SetMultimap<String, Copy> copiesIn(@Nullable String value, List<JsonLeaf> passed) {
         List<JsonLeaf> fields = new ArrayList<>(JsonLeaf.allOf(value));
         SetMultimap<String, JsonLeaf> masked = LinkedHashMultimap.create();
-        fields.stream().filter(this::isMasked).forEach(field -> masked.put(field.text(), field));
-        List<JsonLeaf> searched = masked.values().stream()
-                .filter(MaskedValues::isIdentifying)
-                .limit(SEARCHED_MAX)
+        fields.stream().filter(field -> isMasked(field.path())).forEach(field -> masked.put(field.text(), field));
+        List<JsonLeaf> searched = Stream.concat(
+                        masked.values().stream()
+                                .filter(MaskedValues::isIdentifying)
+                                .limit(SEARCHED_MAX),
+                        inMaskedObjects(fields).stream())
                 .toList();
         fields.addAll(passed);
         SetMultimap<String, Copy> copies = LinkedHashMultimap.create();
@@ -70,9 +73,27 @@ final class MaskedValues {
         return copies;
     }
 
-    private boolean isMasked(JsonLeaf field) {
-        String name = field.name();
-        return masks.contains(name) && (masksWithoutPath.contains(name) || named.contains(field.path()));
+    /** Leaves out a field that also occurs outside these objects, as do those of the old row in a change event. */
+    private List<JsonLeaf> inMaskedObjects(List<JsonLeaf> fields) {
+        List<JsonLeaf> inside = new ArrayList<>();
+        List<JsonLeaf> outside = new ArrayList<>();
+        for (JsonLeaf field : fields) {
+            List<String> path = field.path();
+            boolean isInside = IntStream.range(2, path.size()).anyMatch(end -> isMasked(path.subList(0, end)));
+            (isInside ? inside : outside).add(field);
+        }
+        return inside.stream()
+                .filter(MaskedValues::isIdentifying)
+                .limit(SEARCHED_MAX)
+                .filter(secret -> outside.stream()
+                        .noneMatch(other -> other.text().contains(secret.text())
+                                && other.name().equals(secret.name())))
+                .toList();
+    }
+
+    private boolean isMasked(List<String> path) {
+        String name = FieldSpellings.letters(path.getLast());
+        return masks.contains(name) && (masksWithoutPath.contains(name) || named.contains(path));
     }
 
     private static boolean reveals(JsonLeaf field, JsonLeaf secret) {

@@ -489,6 +489,17 @@ class EvaluatorsTest {
                 .hasMessageNotContaining("a@x");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiterString = " => ", quoteCharacter = '`', textBlock = """
+            value.* EXCLUDE (card) => {'card':{'number':'4111111111111111'},'raw':'paid by 4111111111111111'}
+            value.* REPLACE (round(value.salary, -4) AS salary) => {'salary':123456,'base_salary':123456}
+            value.* REPLACE (0 AS salary) => {'salary':123456,'base_salary':123456}
+            """)
+    void maskStopsAtCopiesOfNumbersAndOfTheFieldsOfAnObject(String columns, String value) {
+        assertThatThrownBy(() -> run("SELECT " + columns + " FROM t", records(value)))
+                .hasMessageContaining("has the same value");
+    }
+
     @Test
     void maskStopsAtItsValueInHeadersThatAStarCopies() {
         var records = records("{'email':'a@x'}");
@@ -509,6 +520,10 @@ class EvaluatorsTest {
             value.* REPLACE (lower(value.email) AS email) => {'email':'A@x','billing':{'email':'A@x'}}
             struct_update(value, email := '*', login := value.login) AS value => {'email':'a@x','login':'a@x'}
             struct_update(value.after, email := '*') AS value => {'after':{'email':'a@x'},'before':{'email':'a@x'}}
+            value.* EXCLUDE (before) => {'before':{'email':'a@x','n':'ORD-12345'},'after':{'email':'a@x','n':'ORD-12345'}}
+            value.* REPLACE (round(value.price * 1.19, 2) AS price) => {'price':129.99,'list_price':129.99}
+            struct_update(value, price := value.price * 2) AS value => {'price':129.99,'list_price':129.99}
+            value.* REPLACE (to_timestamp(value.ts / 1000) AS ts) => {'ts':1769860800000,'created_ts':1769860800000}
             """)
     void maskAcceptsValuesThatAreEqualByChanceOrKeptByName(String columns, String value) {
         assertThat(run("SELECT " + columns + " FROM t", records(value))).hasSize(1);

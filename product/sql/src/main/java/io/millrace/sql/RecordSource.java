@@ -14,19 +14,26 @@ public interface RecordSource {
     /** The approximate number of records, for the order of joins and for progress. */
     long size();
 
-    /** For a source whose cursors hold no resources. */
     default RecordSource filter(Predicate<ConsumerRecord<byte[], byte[]>> keeps) {
         RecordSource all = this;
         return new RecordSource() {
             @Override
             public Cursor open() {
                 Cursor cursor = all.open();
-                return () -> {
-                    ConsumerRecord<byte[], byte[]> next = cursor.next();
-                    while (next != null && !keeps.test(next)) {
-                        next = cursor.next();
+                return new Cursor() {
+                    @Override
+                    public @Nullable ConsumerRecord<byte[], byte[]> next() {
+                        ConsumerRecord<byte[], byte[]> next = cursor.next();
+                        while (next != null && !keeps.test(next)) {
+                            next = cursor.next();
+                        }
+                        return next;
                     }
-                    return next;
+
+                    @Override
+                    public void close() {
+                        cursor.close();
+                    }
                 };
             }
 

@@ -59,6 +59,11 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
     /** Where to stop, only with {@code --until-end} or {@code --to}. */
     private final Map<TopicPartition, Long> endOffsets = new HashMap<>();
 
+    /** Names the records before those offsets that are skipped. A group skips none, and other readers have one assignment. */
+    private ReadEnds cut = new ReadEnds(Map.of());
+
+    private final TimeMerge merge = new TimeMerge();
+
     /** As of the start. The consumer discards its metadata when it reaches no broker. */
     private final Set<PartitionInfo> topicPartitions = new HashSet<>();
 
@@ -112,7 +117,7 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
                 ConsumerRecords<byte[], byte[]> records = poll();
                 requireEndOffsets();
                 emptyPolls = records.isEmpty() ? emptyPolls + 1 : 0;
-                records.partitions().forEach(partition -> print(partition, records.records(partition)));
+                deliver(records);
                 if (!destination.flush()) {
                     return false;
                 }
@@ -222,6 +227,7 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         partitions.forEach(withoutOffset::remove);
         partitions.forEach(endOffsets::remove);
         partitions.forEach(stopped::remove);
+        merge.drop(partitions);
     }
 
     private List<String> firstTopics() {
@@ -354,7 +360,8 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         StartPoint to = selection.to();
         if (to != null) {
             try {
-                endOffsets.putAll(PointOption.endOffsets(consumer, partitions, to, timeSearch));
+                cut = PointOption.readEnds(consumer, partitions, to, selection.inGroup(), timeSearch);
+                endOffsets.putAll(cut.offsets());
             } catch (CliException e) {
                 endFailure = e;
             }
@@ -373,10 +380,30 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         return end != null && consumer.position(partition) < end;
     }
 
-    private void print(TopicPartition partition, List<ConsumerRecord<byte[], byte[]>> records) {
-        if (withoutOffset.remove(partition)) {
-            printed.put(partition, new OffsetAndMetadata(records.getFirst().offset()));
+    private void deliver(ConsumerRecords<byte[], byte[]> records) {
+        for (TopicPartition partition : records.partitions()) {
+            List<ConsumerRecord<byte[], byte[]>> polled = records.records(partition);
+            if (withoutOffset.remove(partition)) {
+                printed.put(partition, new OffsetAndMetadata(polled.getFirst().offset()));
+            }
+            if (destination.needsTimeOrder()) {
+                merge.add(partition, polled);
+            } else {
+                print(partition, polled);
+            }
         }
+        if (destination.needsTimeOrder()) {
+            Set<TopicPartition> unfinished =
+                    endOffsets.keySet().stream().filter(this::isUnfinished).collect(Collectors.toSet());
+            merge.drain(unfinished, (partition, next) -> print(partition, List.of(next)));
+            // This limits the held records to those of one poll for each partition.
+            consumer.pause(endOffsets.keySet());
+            consumer.resume(
+                    unfinished.stream().filter(each -> !merge.holds(each)).toList());
+        }
+    }
+
+    private void print(TopicPartition partition, List<ConsumerRecord<byte[], byte[]>> records) {
         long endOffset = endOffsets.getOrDefault(partition, Long.MAX_VALUE);
         TimeRange selected = PointOption.times(selection.from(), selection.to());
         TimeRange times = resumed.getOrDefault(partition, false) ? selected.withoutStart() : selected;
@@ -393,8 +420,9 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
                 if (selection.inGroup() && times.endsBefore(next.timestamp())) {
                     stopped.add(partition);
                 }
-                boolean matches =
-                        times.contains(next.timestamp()) && selection.filter().matches(next);
+                boolean matches = times.contains(next.timestamp())
+                        && !cut.skips(next)
+                        && selection.filter().matches(next);
                 if (stopped.contains(partition)) {
                     postponed += matches ? 1 : 0;
                     continue;

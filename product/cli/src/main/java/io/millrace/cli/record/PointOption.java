@@ -77,24 +77,33 @@ public final class PointOption {
     /**
      * The offsets after the last records that {@code --to} can include. For a time, those are the ends: see {@link TimeRange}.
      *
+     * @param inGroup true if the reader commits its position, so that it must skip no record
      * @throws CliException if an open transaction keeps the reader from committed records before these offsets
      */
-    public static Map<TopicPartition, Long> endOffsets(
-            Consumer<?, ?> consumer, Collection<TopicPartition> partitions, StartPoint to, TimeSearch search) {
+    public static ReadEnds readEnds(
+            Consumer<?, ?> consumer,
+            Collection<TopicPartition> partitions,
+            StartPoint to,
+            boolean inGroup,
+            TimeSearch search) {
         if (!search.readsCommitted()) {
-            return ends(consumer, partitions, to, search);
+            return new ReadEnds(ends(consumer, partitions, to, search));
         }
         try (var uncommitted = search.withUncommitted().openConsumer()) {
-            Map<TopicPartition, Long> ends = StableEnds.await(
-                    consumer,
-                    ends(uncommitted, partitions, to, search),
-                    TimeRange.of(OptionalLong.empty(), to.time()),
-                    search);
-            // A transaction that has committed during the wait can have records on both sides of the earlier ends, and
-            // in further partitions.
-            return to instanceof StartPoint.End || to instanceof StartPoint.Time
-                    ? consumer.endOffsets(partitions)
-                    : ends;
+            TimeRange times = TimeRange.of(OptionalLong.empty(), to.time());
+            Map<TopicPartition, Long> first = ends(uncommitted, partitions, to, search);
+            // This wait also lets the markers arrive of a transaction that has committed just before the command.
+            Map<TopicPartition, Long> ends = StableEnds.await(consumer, first, times, search);
+            if (!(to instanceof StartPoint.End || to instanceof StartPoint.Time)) {
+                return new ReadEnds(ends);
+            }
+            if (inGroup) {
+                return new ReadEnds(consumer.endOffsets(partitions));
+            }
+            ReadEnds cut = TransactionCut.take(consumer, uncommitted, partitions, search);
+            return new ReadEnds(
+                    cut.offsets().equals(first) ? ends : StableEnds.await(consumer, cut.offsets(), times, search),
+                    cut.undecided());
         }
     }
 

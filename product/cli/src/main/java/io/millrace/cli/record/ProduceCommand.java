@@ -162,7 +162,13 @@ public final class ProduceCommand extends CliCommand {
         var timestamps = new OldTimestamps(client, topic, inputOptions.timeField != null);
         boolean hasPartitioner = placement.partitioner != null;
         var warned = new AtomicBoolean();
+        var hasDeleted = new AtomicBoolean();
         return (parsed, isCopy, producer) -> {
+            // A copy of a tombstone gets the same schema id as the copies of its values.
+            if (!isCopy && parsed.key() != null && parsed.value() == null && !hasDeleted.get()) {
+                schemas.requireKnownKeyVersion(client);
+                hasDeleted.set(true);
+            }
             timestamps.check(parsed.timestamp(), producer);
             // The topic may have another number of partitions than that of the original.
             ProducerRecord<byte[], byte[]> next = isCopy && parsed.key() != null && !placement.keepsPartitions

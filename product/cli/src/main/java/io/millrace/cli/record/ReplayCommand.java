@@ -21,6 +21,7 @@ import io.millrace.formats.registry.RecordPart;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,9 @@ import picocli.CommandLine.Parameters;
           millrace replay orders --into orders --where 'value.id == 4711'\
         """)
 public final class ReplayCommand extends ResultCommand {
+    /** The merge by time holds one fetch of each partition. */
+    private static final int PARTITION_FETCH_BYTES = 256 << 10;
+
     @Mixin
     ClientOptions client = new ClientOptions();
 
@@ -130,6 +134,7 @@ public final class ReplayCommand extends ResultCommand {
                 Long.MAX_VALUE,
                 PointOption.parse("--to", to));
         Map<String, Object> config = ConsumeCommand.consumerConfig(client, group);
+        config.putIfAbsent(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, PARTITION_FETCH_BYTES);
 
         var progress = new ProgressLine(err(), !show && Terminal.isStderrTerminal());
         try (var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);

@@ -62,6 +62,22 @@ public final class EncodeOptions {
         return keySubject != null;
     }
 
+    /** Refuses a tombstone whose key could have been written with another schema id. Compaction compares the bytes of keys. */
+    public void requireKnownKeyVersion(ClientOptions client) {
+        String subject = keySubject;
+        if (subject == null || keyVersion != null) {
+            return;
+        }
+        try (RegistryConnection connection = registry.open(client)) {
+            if (connection.client().versions(subject, true).size() > 1) {
+                throw CliException.usage(subject + " has several versions, and a tombstone deletes only a key that was"
+                        + " written with the same one. Add --key-schema-version with that version, or with latest.");
+            }
+        } catch (IOException e) {
+            throw RegistryFailures.explain(e, subject);
+        }
+    }
+
     /** Fetches the schemas, if there are any. */
     public RecordEncoding encoding(ClientOptions client) {
         if (valueSubject == null && (valueVersion != null || valueMessage != null)) {

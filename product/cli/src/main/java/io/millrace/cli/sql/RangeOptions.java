@@ -4,6 +4,7 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.record.ConsumeCommand;
 import io.millrace.cli.record.PointOption;
+import io.millrace.cli.record.ReadEnds;
 import io.millrace.cli.record.TimeSearch;
 import io.millrace.formats.TimeRange;
 import io.millrace.insight.lag.StartPoint;
@@ -70,8 +71,9 @@ final class RangeOptions {
                 List<TopicPartition> all = query.topics().stream()
                         .flatMap(topic -> partitions(consumer, topic).stream())
                         .toList();
-                Map<TopicPartition, Long> ends =
-                        isSample ? consumer.endOffsets(all) : PointOption.endOffsets(consumer, all, end, search);
+                ReadEnds ends = isSample
+                        ? new ReadEnds(consumer.endOffsets(all))
+                        : PointOption.readEnds(consumer, all, end, false, search);
                 TimeRange times = PointOption.times(start, end);
                 for (TableUse table : query.tables()) {
                     Map<TopicPartition, Long> starts = PointOption.offsets(
@@ -84,12 +86,13 @@ final class RangeOptions {
                     sources.put(
                             table,
                             new FetchedRanges(
-                                    starts,
-                                    ends,
-                                    table.latest() ? times.withoutStart() : times,
-                                    () -> new KafkaConsumer<>(config),
-                                    Duration.ofMillis(client.timeoutMs()),
-                                    engine::requireNotCancelled));
+                                            starts,
+                                            ends.offsets(),
+                                            table.latest() ? times.withoutStart() : times,
+                                            () -> new KafkaConsumer<>(config),
+                                            Duration.ofMillis(client.timeoutMs()),
+                                            engine::requireNotCancelled)
+                                    .filter(next -> !ends.skips(next)));
                 }
             }
         }

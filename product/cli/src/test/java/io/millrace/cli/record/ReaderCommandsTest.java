@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
@@ -155,6 +157,79 @@ class ReaderCommandsTest {
             assertThat(lines("consume transfers --until-end")).containsExactly("debit", "behind", "credit");
             commit.get();
         }
+    }
+
+    @Test
+    void readsWholeTransactionsOfProducersThatOverlap() throws Exception {
+        cluster.run("topic create debits credits --partitions 1");
+        var isDone = new AtomicBoolean();
+        var commits = new AtomicInteger();
+        var writer = CompletableFuture.runAsync(() -> writeOverlapping(isDone, commits));
+        try {
+            await().atMost(Duration.ofMinutes(1)).until(() -> commits.get() > 2 || writer.isDone());
+            for (String topics : List.of("debits", "debits credits", "debits credits")) {
+                List<String> read = lines("consume " + topics + " --until-end");
+                long size = topics.equals("debits") ? 2 : 3;
+                assertThat(read.stream().collect(Collectors.groupingBy(line -> line, Collectors.counting())))
+                        .isNotEmpty()
+                        .allSatisfy((_, count) -> assertThat(count).isEqualTo(size));
+            }
+            assertThat(cluster.run("sql SELECT\tcount(*)%2\tAS\todd\tFROM\tdebits --json"))
+                    .containsPattern("\"odd\": ?0");
+        } finally {
+            isDone.set(true);
+            writer.get();
+        }
+    }
+
+    /** Each transaction begins between the two debits of the previous one, so that every offset divides one. */
+    private void writeOverlapping(AtomicBoolean isDone, AtomicInteger commits) {
+        try (var even = cluster.producer(Map.of("transactional.id", "even"));
+                var odd = cluster.producer(Map.of("transactional.id", "odd"))) {
+            even.initTransactions();
+            odd.initTransactions();
+            for (int i = 0; !isDone.get(); i++) {
+                var starting = i % 2 == 0 ? even : odd;
+                var ending = i % 2 == 0 ? odd : even;
+                starting.beginTransaction();
+                var _ = starting.send(new ProducerRecord<>("debits", "t" + i));
+                starting.flush();
+                if (i > 0) {
+                    var _ = ending.send(new ProducerRecord<>("debits", "t" + (i - 1)));
+                    var _ = ending.send(new ProducerRecord<>("credits", "t" + (i - 1)));
+                    ending.commitTransaction();
+                    commits.incrementAndGet();
+                }
+            }
+        }
+    }
+
+    @Test
+    void replayKeepsTheOrderOfAKeyThatHasChangedItsPartition() throws Exception {
+        cluster.run("topic create grown --partitions 3");
+        cluster.run("topic create merged --partitions 1");
+        long startMs = System.currentTimeMillis();
+        List<String> values = IntStream.range(0, 1800).mapToObj(i -> "v" + i).toList();
+        try (var producer = cluster.producer(Map.of())) {
+            for (int i = 0; i < values.size(); i++) {
+                var _ = producer.send(new ProducerRecord<>("grown", i < 700 ? 1 : i % 2, startMs + i, "k", "v" + i));
+            }
+        }
+        assertThat(cluster.run("replay grown --into merged --group merging")).contains("Sent 1800 records");
+        assertThat(cluster.run("replay grown --into merged --group merging")).contains("Sent 0 records");
+        assertThat(lines("consume merged --until-end")).isEqualTo(values);
+    }
+
+    @Test
+    void produceRefusesATombstoneWhoseKeySchemaIsInDoubt() throws IOException {
+        String schema = "{\"type\":\"record\",\"name\":\"K\",\"fields\":[{\"name\":\"id\",\"type\":\"%s\"}]}";
+        String write = "produce users --key {\"id\":1} --key-schema users-key --null-marker null --file ";
+        cluster.run("schema register users-key " + file(schema.formatted("int")));
+        cluster.run(write + file("null"));
+        cluster.run("schema register users-key " + file(schema.formatted("long")));
+        cluster.run(write + file("v"));
+        assertThat(cluster.run(ExitCode.USAGE, write + file("null"))).contains("--key-schema-version");
+        cluster.run(write + file("null") + " --key-schema-version 1");
     }
 
     @Test

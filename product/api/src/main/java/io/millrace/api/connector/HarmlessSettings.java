@@ -6,6 +6,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -36,6 +38,7 @@ public final class HarmlessSettings {
     private static final Set<String> PARAMETERS = words("""
             user username database databasename db schema currentschema warehouse role authsource replicaset appname applicationname
             sslmode stringtype servertimezone characterencoding w readpreference connecttimeout sockettimeout
+            ssl usessl tls encrypt trustservercertificate retrywrites
             """);
 
     /** These keys end with a name that the user has chosen. */
@@ -50,12 +53,13 @@ public final class HarmlessSettings {
     private static final int URL_CHARS_MAX = 10_000;
     private static final Pattern WORD_END = Pattern.compile("[._-]|(?<=[a-z])(?=[A-Z])");
     private static final Pattern URL_START = Pattern.compile("(?i)\\s*(?:jdbc:|[a-z][\\w+.-]*://)");
-    private static final Pattern PARAMETER = Pattern.compile("[?&;]([^=?&;]++)=([^&;]++)");
-    private static final Pattern HTTP_PATH = Pattern.compile("(?i)(?:http|ws)s?://[^/?#\\s,]++(/[^?&;#\\s,]*+)");
-    private static final Pattern SEGMENT = Pattern.compile("[^/]++");
 
-    /** A token as the whole query or fragment. */
-    private static final Pattern BARE_TOKEN = Pattern.compile("[?&#]([\\w-]{16,}+)(?![^&#,])");
+    /** Db2 and Teradata start the parameters with a colon or a slash. */
+    private static final Pattern PARAMETERS_START = Pattern.compile("[?&;#]|[:/,](?=\\w++=)");
+
+    private static final Pattern PARAMETER = Pattern.compile("(?=[^&;])(?:(?<name>[\\w. -]++)=)?(?<value>[^&;]*+)");
+    private static final Pattern HTTP_PATH = Pattern.compile("(?i)(?:http|ws)s?://[^/\\s,]++(/[^\\s,]*+)");
+    private static final Pattern SEGMENT = Pattern.compile("[^/]++");
 
     /** Azure's storage has the name of a container in the place of the user. */
     private static final Pattern LOGIN = Pattern.compile(
@@ -67,7 +71,7 @@ public final class HarmlessSettings {
 
     /** The places in which an at sign is understood. Elsewhere, it can end a password that has the separators of a URL. */
     private static final Pattern WITH_KNOWN_AT_SIGN =
-            Pattern.compile("(?i)//[^/?#\\s]*@|jdbc:oracle:\\w++:[^@\\s]*+@|[?&;][\\w.-]++=[^&;]*+");
+            Pattern.compile("(?i)//[^/?#&;\\s]*@|jdbc:oracle:\\w++:[^@\\s]*+@|[?&;][\\w.-]++=[^&;]*+");
 
     /** A word or a version. The token of a webhook has digits or capitals, or is longer. */
     private static final Pattern PLAIN_SEGMENT =
@@ -129,7 +133,12 @@ public final class HarmlessSettings {
                     || WITH_KNOWN_AT_SIGN.matcher(blanked).replaceAll("").contains("@")) {
                 return List.of(new SecretText.Span(0, value.length()));
             }
-            parts.addAll(unknownPartsOfUrl(blanked));
+            Matcher separator = PARAMETERS_START.matcher(blanked);
+            boolean hasParameters = separator.find();
+            parts.addAll(tokensInLoginAndPath(hasParameters ? blanked.substring(0, separator.start()) : blanked));
+            if (hasParameters) {
+                unknownParameters(blanked, separator.end()).ifPresent(parts::add);
+            }
         } else if (ADDRESS_KEY.matcher(key).matches()) {
             Matcher login = LOGIN_WITHOUT_SCHEME.matcher(SecretText.blank(value));
             if (login.lookingAt()) {
@@ -150,32 +159,40 @@ public final class HarmlessSettings {
                         && !PLAIN_SEGMENT.matcher(user).matches());
     }
 
-    private static List<SecretText.Span> unknownPartsOfUrl(String blanked) {
+    private static List<SecretText.Span> tokensInLoginAndPath(String blanked) {
         List<SecretText.Span> parts = new ArrayList<>();
         LOGIN.matcher(blanked)
                 .results()
                 .filter(login -> mayBeToken(login.group("user"), login.group("password")))
                 .forEach(login -> parts.add(new SecretText.Span(login.start("user"), login.end("user"))));
-        BARE_TOKEN
-                .matcher(blanked)
-                .results()
-                .forEach(found -> parts.add(new SecretText.Span(found.start(1), found.end(1))));
         for (MatchResult path : HTTP_PATH.matcher(blanked).results().toList()) {
             Matcher segments = SEGMENT.matcher(blanked).region(path.start(1), path.end(1));
             segments.results()
                     .filter(segment -> !PLAIN_SEGMENT.matcher(segment.group()).matches())
                     .forEach(segment -> parts.add(new SecretText.Span(segment.start(), segment.end())));
         }
-        PARAMETER
-                .matcher(blanked)
-                .results()
-                .filter(found ->
-                        !PARAMETERS.contains(found.group(1).toLowerCase(Locale.ROOT)) && !isPlain(found.group(2)))
-                .forEach(found -> parts.add(new SecretText.Span(found.start(2), found.end(2))));
-        // A parameter can have a URL as its value.
-        List<SecretText.Span> all = List.copyOf(parts);
-        parts.removeIf(
-                part -> all.stream().anyMatch(outer -> outer.start() < part.start() && part.start() < outer.end()));
         return parts;
+    }
+
+    /**
+     * Returns one span from the first unknown value to the last parameter that is not listed. A secret can contain separators, so what
+     * looks like a further parameter can be its rest.
+     */
+    private static Optional<SecretText.Span> unknownParameters(String blanked, int from) {
+        int start = -1;
+        int end = -1;
+        Matcher parameter = PARAMETER.matcher(blanked).region(from, blanked.length());
+        while (parameter.find()) {
+            String name = Objects.requireNonNullElse(parameter.group("name"), "");
+            String value = parameter.group("value");
+            boolean isHarmless = PARAMETERS.contains(name.toLowerCase(Locale.ROOT))
+                    || SecretText.hasOnlyReferences("", value)
+                    || (start < 0 && !value.isEmpty() && isPlain(value));
+            if (!isHarmless) {
+                start = start < 0 ? parameter.start("value") : start;
+                end = parameter.end();
+            }
+        }
+        return start < end ? Optional.of(new SecretText.Span(start, end)) : Optional.empty();
     }
 }

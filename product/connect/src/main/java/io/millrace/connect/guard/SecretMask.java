@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.types.Password;
 
 /**
@@ -25,6 +27,9 @@ public record SecretMask(Declared declared, Supplier<Set<String>> values) {
 
     /** Most values that are hidden only because they are unknown are no secrets, and the short ones are common words. */
     private static final int SCRUBBED_UNKNOWN_CHARS_MIN = 8;
+
+    /** One hidden part of a URL can cover several parameters, and a message can have a single value. */
+    private static final Pattern NEXT_PARAMETER = Pattern.compile("[&;](?:[^=&;]*+=)?");
 
     /**
      * The keys whose kind is stated.
@@ -61,6 +66,7 @@ public record SecretMask(Declared declared, Supplier<Set<String>> values) {
             found.addAll(provided(original, value));
             declared.unknownParts(key, original).stream()
                     .flatMap(part -> SecretText.REFERENCE.splitAsStream(part.in(original)))
+                    .flatMap(part -> Stream.concat(Stream.of(part), NEXT_PARAMETER.splitAsStream(part)))
                     .filter(part -> part.length() >= SCRUBBED_UNKNOWN_CHARS_MIN)
                     .forEach(found::add);
         });

@@ -138,7 +138,13 @@ class SecretMaskTest {
             code          | 4711                                    | [hidden]
             webhook.url   | https://h/services/T01/B02/x9Yz         | https://h/services/[hidden]/[hidden]/[hidden]
             http.url      | https://h/run?code=abc&user=ann         | https://h/run?code=[hidden]&user=ann
-            http.url      | https://h/run?next=https://i/A1&n=1     | https://h/run?next=[hidden]&n=1
+            http.url      | https://h/run?next=https://i/A1&n=1     | https://h/run?next=[hidden]
+            db.url        | jdbc:x://db?password=a;b=c              | jdbc:x://db?password=[hidden]
+            db.url        | jdbc:x://db?password=;b=c               | jdbc:x://db?password=[hidden]
+            db.url        | jdbc:x://db?n=1&password=a&b=1&ssl=true | jdbc:x://db?n=1&password=[hidden]&ssl=true
+            db.url        | jdbc:x://db;code=a;user=b;c;user=ann    | jdbc:x://db;code=[hidden];user=ann
+            db.url        | jdbc:db2://db:1/shop:code=a;user=ann;   | jdbc:db2://db:1/shop:code=[hidden];user=ann;
+            db.url        | x://to;ken@db                           | [hidden]
             redis.uri     | redis://word@cache:6379                 | redis://[hidden]@cache:6379
             nats.servers  | nats://one@a:4222,nats://two@b:4222     | nats://[hidden]@a:4222,nats://[hidden]@b:4222
             http.url      | https://sk_4eC3:@h/v1                   | https://[hidden]:@h/v1
@@ -189,6 +195,12 @@ class SecretMaskTest {
     void removesAPasswordBeforeAParameterWithoutAValueFromMessages() {
         assertThat(mask(Map.of("db.url", "x://db?password=word&compress")).scrub("Refused: word"))
                 .isEqualTo("Refused: [hidden]");
+    }
+
+    @Test
+    void removesEachUnknownParameterFromMessages() {
+        assertThat(mask(Map.of("db.url", "x://db?a=first-code&b=second-code")).scrub("second-code, first-code"))
+                .isEqualTo("[hidden], [hidden]");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.millrace.formats.jsonschema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
+import io.millrace.formats.schema.LogicalMeanings;
 import io.millrace.formats.schema.SchemaJson;
 import io.millrace.formats.schema.ValuePath;
 import java.util.ArrayList;
@@ -164,6 +165,14 @@ final class JsonCompatibility {
         List<String> problems = new ArrayList<>();
         Stream.concat(JsonBoundRules.reasons(read, written).stream(), unjudged(read, written).stream())
                 .forEach(reason -> problems.add(path.subject() + ": " + reason));
+        if (read.has("type") && !written.kinds().equals(Set.of(JsonKind.NULL))) {
+            String meaning = written.all("title").stream()
+                    .findFirst()
+                    .map(JsonNode::asText)
+                    .orElse("");
+            LogicalMeanings.problem(read.path("title").asText(), meaning)
+                    .ifPresent(reason -> problems.add(path.subject() + ": " + reason));
+        }
         problems.addAll(structure.compare(read, written, path));
         for (JsonNode conjunct : readerSchema.conjuncts(read)) {
             problems.addAll(compare(conjunct, written, path));

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.formats.jsonschema.JsonDocuments.Located;
 import io.millrace.formats.jsonschema.JsonDocuments.Resource;
 import io.millrace.formats.schema.InvalidSchemaException;
+import io.millrace.formats.schema.LogicalMeanings;
 import io.millrace.formats.schema.SchemaJson;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Builds a {@link LinkedSchema}: resolves references, translates older drafts, and drops annotations. */
 final class JsonLinker {
@@ -119,6 +121,7 @@ final class JsonLinker {
             case "required" -> result.set(keyword, names(keyword, value));
             case "uniqueItems" -> result.set(keyword, require(value.isBoolean(), keyword, value));
             case "format" -> result.put(keyword, value.asText());
+            case "title" -> addMeaning(source, result);
             case "default" -> result.put(keyword, true);
             case "pattern" ->
                 result.put(
@@ -155,6 +158,17 @@ final class JsonLinker {
                 values.stream().map(JsonValues::key).forEach(holder.putArray("enum")::add);
             }
             default -> {}
+        }
+    }
+
+    /** Connect's converters name a logical type in the title. A decimal that is written as a number has its own scale. */
+    private static void addMeaning(JsonNode source, ObjectNode result) {
+        Optional<String> scale = Optional.of(
+                        source.at("/connect.parameters/scale").asText("0"))
+                .filter(_ -> JsonKind.ofType(source.path("type")).contains(JsonKind.STRING));
+        String meaning = LogicalMeanings.ofConnect(source.path("title").asText(), scale);
+        if (!meaning.isEmpty() && source.has("type")) {
+            result.put("title", meaning);
         }
     }
 

@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * A schema with its references as one graph. The nodes have the keywords of draft 2020-12, with these differences: {@code $ref} is an index
- * into the targets, {@code enum} lists the {@link JsonValues#key keys} of its values and replaces {@code const}, and {@code default} is true.
+ * into the targets, {@code enum} lists the {@link JsonValues#key keys} of its values and replaces {@code const}, {@code default} is true,
+ * and {@code title} is the meaning of a logical type of Connect.
  *
  * @param targets the main schema, and then the targets of references
  * @param size the number of subschemas

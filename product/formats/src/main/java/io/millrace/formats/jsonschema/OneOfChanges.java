@@ -105,7 +105,7 @@ final class OneOfChanges {
                 JsonNode value = keyword.getValue();
                 budget.charge((1L + value.size()) * (1 + both.parts().size()));
                 boolean holds = switch (keyword.getKey()) {
-                    case "type", "$ref", "allOf", "default" -> true;
+                    case "type", "$ref", "allOf", "default", "title" -> true;
                     case "required" -> both.required().containsAll(other.required());
                     case "properties", "patternProperties", "additionalProperties" -> entersFields;
                     default ->

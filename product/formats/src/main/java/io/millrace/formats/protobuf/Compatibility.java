@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
+import io.millrace.formats.schema.LogicalMeanings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -13,7 +14,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Compares two files by the rules for updating a message type in Protobuf's language guide. Messages match by name, and fields by number. */
 final class Compatibility {
@@ -44,14 +47,27 @@ final class Compatibility {
     /** A queue, because a chain of messages can be longer than the stack is deep. */
     private final Deque<Pair> pending = new ArrayDeque<>();
 
-    private Compatibility() {}
+    private final Function<FieldDescriptor, Map<String, String>> readerParameters;
+    private final Function<FieldDescriptor, Map<String, String>> writerParameters;
 
-    static List<String> problems(FileDescriptor reader, FileDescriptor writer) {
+    private Compatibility(
+            Function<FieldDescriptor, Map<String, String>> readerParameters,
+            Function<FieldDescriptor, Map<String, String>> writerParameters) {
+        this.readerParameters = readerParameters;
+        this.writerParameters = writerParameters;
+    }
+
+    /** The functions return the {@code params} of a field's option {@code confluent.field_meta}. */
+    static List<String> problems(
+            FileDescriptor reader,
+            Function<FieldDescriptor, Map<String, String>> readerParameters,
+            FileDescriptor writer,
+            Function<FieldDescriptor, Map<String, String>> writerParameters) {
         if (!reader.getPackage().equals(writer.getPackage())) {
             return List.of("The package is '" + reader.getPackage() + "' in the reader, but '" + writer.getPackage()
                     + "' in the writer");
         }
-        var check = new Compatibility();
+        var check = new Compatibility(readerParameters, writerParameters);
         Map<String, Descriptor> readable = new HashMap<>();
         Names.messages(reader).forEach(message -> readable.put(message.getFullName(), message));
         for (Descriptor written : Names.messages(writer)) {
@@ -108,6 +124,20 @@ final class Compatibility {
                             + ". That is compatible only for strings, bytes and messages");
         } else if (read.getJavaType() == JavaType.MESSAGE) {
             enqueue(read.getMessageType(), written.getMessageType());
+        } else {
+            LogicalMeanings.problem(meaning(read, readerParameters), meaning(written, writerParameters))
+                    .ifPresent(reason -> add(read, "changes its meaning: " + reason));
+        }
+    }
+
+    private static String meaning(FieldDescriptor field, Function<FieldDescriptor, Map<String, String>> parameters) {
+        try {
+            Map<String, String> all = field.toProto().hasOptions() ? parameters.apply(field) : Map.of();
+            return LogicalMeanings.ofConnect(
+                    all.getOrDefault("connect.name", ""), Optional.ofNullable(all.get("connect.parameters.scale")));
+        } catch (IllegalArgumentException invalidOption) {
+            // A schema may use the option without importing it. No converter finds a logical type in an invalid one.
+            return "";
         }
     }
 

@@ -292,7 +292,8 @@ public final class ProtobufSchema implements ParsedSchema {
 
     @Override
     public List<String> problemsReading(ParsedSchema writer) {
-        return Compatibility.problems(file, ((ProtobufSchema) writer).file);
+        var other = (ProtobufSchema) writer;
+        return Compatibility.problems(file, this::metaParameters, other.file, other::metaParameters);
     }
 
     @Override

@@ -67,6 +67,7 @@ class AvroCompatibilityTest {
             {'type':'long','connect.name':'io.debezium.time.MicroTimestamp'} | {'type':'long','connect.name':'io.debezium.time.Timestamp'} | timestamp-micros would read the writer's timestamp-millis
             {'type':'long','logicalType':'timestamp-millis'} | {'type':'long','connect.name':'io.debezium.time.MicroTimestamp'} | as another value
             {'type':'long','logicalType':'timestamp-millis'} | {'type':'long','connect.name':'io.debezium.time.Timestamp'} |
+            {'type':'long','connect.name':'org.apache.kafka.connect.data.Timestamp'} | {'type':'int','connect.name':'org.apache.kafka.connect.data.Date'} | as another value
             'long' | {'type':'long','connect.name':'io.debezium.time.Timestamp'} |
             {'type':'string','logicalType':'uuid'} | {'type':'string','logicalType':'varchar'} |
             """)

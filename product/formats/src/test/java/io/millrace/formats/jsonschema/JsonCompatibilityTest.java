@@ -104,6 +104,13 @@ class JsonCompatibilityTest {
             {'uniqueItems':true} | {'maxItems':1} |
             {'uniqueItems':true} | {'maxItems':2} | uniqueItems
             {'uniqueItems':true,'maxItems':1} | {'items':[{}],'additionalItems':false} |
+            {'type':'integer','title':'CONNECT.Timestamp'} | {'type':'integer','title':'CONNECT.Date'} | timestamp-millis would read the writer's date
+            {'oneOf':[{'type':'null'},{'type':'integer','title':'io.debezium.time.MicroTimestamp'}]} | {'oneOf':[{'type':'null'},{'type':'integer','title':'CONNECT.Timestamp'}]} | as another value
+            {'type':'integer','title':'io.debezium.time.Timestamp'} | {'type':'integer','title':'CONNECT.Timestamp'} |
+            {'type':'integer','title':'CONNECT.Date'} | {'type':'integer','title':'Day'} |
+            {'type':'string','title':'CONNECT.Decimal','connect.parameters':{'scale':'4'}} | {'type':'string','title':'CONNECT.Decimal','connect.parameters':{'scale':'2'}} | as another value
+            {'type':'number','title':'CONNECT.Decimal','connect.parameters':{'scale':'4'}} | {'type':'number','title':'CONNECT.Decimal','connect.parameters':{'scale':'2'}} |
+            {'oneOf':[{'type':'null'},{'type':'string','title':'CONNECT.Decimal'}]} | {'type':'string','title':'CONNECT.Decimal','maxLength':9} |
             """)
     void comparesSchemas(String reader, String writer, String problem) throws Exception {
         List<String> problems = parse(expand(reader)).problemsReading(parse(expand(writer)));
@@ -264,6 +271,7 @@ class JsonCompatibilityTest {
 
     private static String expand(String schema) {
         return schema.replace("SEALED", "'unevaluatedProperties':false}")
+                .replace("CONNECT.", "org.apache.kafka.connect.data.")
                 .replace("OPEN", "{'type':'object','properties':")
                 .replace("CLOSED", "{'type':'object','additionalProperties':false,'properties':");
     }

@@ -84,6 +84,22 @@ class ProtobufCompatibilityTest {
                 .containsExactly("Field 'b.N.a' (number 1) has the type string in the reader, but int32 in the writer");
     }
 
+    @Test
+    void refusesAnotherUnitOfATime() throws Exception {
+        assertThat(time("MicroTimestamp").problemsReading(time("Timestamp")))
+                .singleElement()
+                .asString()
+                .contains("timestamp-micros would read the writer's timestamp-millis");
+        assertThat(time("Timestamp").problemsReading(time("Timestamp"))).isEmpty();
+        assertThat(time("Timestamp").problemsReading(proto3("message M { int64 a = 1 [deprecated = true]; }")))
+                .isEmpty();
+    }
+
+    private static ParsedSchema time(String name) throws InvalidSchemaException {
+        return proto3("import \"confluent/meta.proto\"; message M { int64 a = 1 [(confluent.field_meta) = "
+                + "{params: [{key: \"connect.name\", value: \"io.debezium.time." + name + "\"}]}]; }");
+    }
+
     private static ParsedSchema importing(String packageName, String type) throws InvalidSchemaException {
         return parse(
                 PROTO3 + "import \"n.proto\"; message M { " + packageName + ".N n = 1; }",

@@ -33,7 +33,7 @@ public final class ClusterAdmin extends ForwardingAdmin implements OperationClie
 
     /** @param admin that of a command, which is always of this class */
     public static OperationClient operations(Admin admin) {
-        return (ClusterAdmin) admin;
+        return (OperationClient) admin;
     }
 
     /** Like Kafka's requests, a call is repeated after a lost connection, and while the controller changes. */

@@ -10,6 +10,7 @@ import io.millrace.api.queues.ListDeadLettersCall.Letter;
 import io.millrace.api.queues.RedriveCall;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.migration.LocalCluster;
 import io.millrace.client.ClusterAdmin;
 import io.millrace.server.BrokerServer;
 import java.io.IOException;
@@ -180,10 +181,30 @@ class QueueLossesTest {
     }
 
     @Test
-    void saysThatAQueueWithoutATopicShowsNoBacklog() {
-        assertThat(commands.run("queue create blind")).contains("show no backlog", "again with --topic");
-        assertThat(commands.run("queue create blind --topic blind")).doesNotContain("no backlog");
-        assertThat(commands.run("queue create blind --attempts 3")).doesNotContain("no backlog");
+    void migrationIsIncompleteWhileGivenUpJobsHaveNoDeadLetterTopic(@TempDir Path directory) throws IOException {
+        commands.run("topic create unheld");
+        commands.run("config set --group unheld share.auto.offset.reset=earliest");
+        send("unheld", 1);
+        settle("unheld", "unheld", "reject", 1);
+        String migrate = "migrate --once --no-schemas --topic unheld --from " + address("PLAINTEXT");
+
+        try (var copy = new LocalCluster(directory, Map.of())) {
+            assertThat(copy.run(ExitCode.FAILED, migrate)).contains("no dead-letter topic: unheld.");
+
+            commands.run("queue create unheld");
+            awaitLetters("unheld", 1);
+
+            assertThat(copy.run(migrate)).contains("Ready to switch");
+            assertThat(copy.read("dlq.unheld")).hasSize(1);
+        }
+    }
+
+    @Test
+    void refusesANewQueueWithoutATopic() {
+        assertThat(commands.run(ExitCode.USAGE, "queue create blind")).contains("again with --topic");
+        assertThat(commands.run("topic list")).doesNotContain("dlq.blind");
+        commands.run("queue create blind --topic blind");
+        commands.run("queue create blind --attempts 3");
 
         commands.run("topic delete blind --yes");
         InProcessCommands.eventually(() ->

@@ -326,8 +326,12 @@ class SharedClusterTest {
         admin.run("acl add --user tom --role owner --prefix jobs.");
         admin.run("acl add --principal Group:workers --topic secret --group jobs.queue --read --write");
         admin.run("topic create secret --partitions 1");
+        admin.run("topic create unread --partitions 1");
+        admin.run("acl add --user tom --topic unread --write");
         awaitAcls();
-        tuner.run("queue create jobs.queue");
+        assertThat(tuner.run(ExitCode.FAILED, "queue create jobs.queue --topic unread"))
+                .contains("is not set up");
+        tuner.run("queue create jobs.queue --topic jobs.own");
         BrokerServer broker = BROKERS.getFirst();
         eventually(() -> assertThat(post(broker, "/v1/topics/secret/records", "\"salary\"", "wes", "workers"))
                 .startsWith("200"));

@@ -51,14 +51,17 @@ import picocli.CommandLine.Parameters;
         footer = """
     Examples:
       millrace queue create workers --topic orders
-      millrace queue create mails --backoff 10s --attempts 5 --order key
+      millrace queue create mails --topic outbox --attempts 5 --order key
       millrace queue create videos --topic uploads --lock 20m\
     """)
 final class QueueCreateCommand extends AdminCommand {
     @Parameters(paramLabel = "GROUP", description = "Id of the share group.")
     String group = "";
 
-    @Option(names = "--topic", paramLabel = "TOPIC", description = "The topic of the jobs. A missing one is created.")
+    @Option(
+            names = "--topic",
+            paramLabel = "TOPIC",
+            description = "Topic of the jobs; required for a new queue. A missing one is created.")
     @Nullable
     String topic;
 
@@ -107,6 +110,11 @@ final class QueueCreateCommand extends AdminCommand {
     @Override
     protected void run(Admin admin) {
         boolean isNew = !existsAsShareGroup(admin);
+        if (isNew && topic == null) {
+            throw CliException.usage("The new queue " + group
+                    + " needs the topic of its jobs. Without it, retention would delete jobs before the first worker connects."
+                    + " Run the command again with --topic TOPIC.");
+        }
         if (isNew) {
             PrefixLimits.withoutRoom(admin, group, TeamLimits.GROUPS).ifPresent(reason -> {
                 throw CliException.failed(reason);
@@ -135,15 +143,11 @@ final class QueueCreateCommand extends AdminCommand {
             enable(admin, letters);
         }
         Optional<String> leftBehind = deadLetters == null ? Optional.empty() : lettersLeftBehind(admin, letters);
-        set(admin, resource, settings, false);
-        leftBehind.ifPresent(this::warn);
         if (topic != null && QueueSetup.startsAtBeginning(settings)) {
             QueueSetup.start(admin, group, topic, created.contains(topic)).ifPresent(this::warn);
-        } else if (isNew) {
-            warn(
-                    "Until the first worker of this queue connects, retention does not spare its jobs, and commands, metrics and alerts show no backlog."
-                            + (topic == null ? " To change that now, run the command again with --topic TOPIC." : ""));
         }
+        set(admin, resource, settings, false);
+        leftBehind.ifPresent(this::warn);
         risks.forEach(risk -> warn(risk.finding() + ' ' + risk.action()));
         var text = new StringBuilder();
         created.forEach(name -> text.append("Created topic " + name + ".\n"));

@@ -16,6 +16,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.internals.Topic;
 
 /** The settings and steps that make a share group a queue, for {@code queue create} and {@code apply}. */
@@ -79,7 +80,7 @@ public final class QueueSetup {
         return "earliest".equalsIgnoreCase(settings.get(RESET));
     }
 
-    /** Lets the group know its topic, so that retention spares the jobs, and the backlog shows, before the first worker. Returns a warning if that fails. */
+    /** Lets the group know its topic, so that retention spares the jobs, and the backlog shows, before the first worker. Returns a warning if the cluster cannot do that. */
     public static Optional<String> start(Admin admin, String group, String jobs, boolean isNew) {
         try {
             var reader = new OffsetReader(admin);
@@ -93,6 +94,12 @@ public final class QueueSetup {
             var _ = AdminCommand.operations(admin)
                     .call(StartQueueCall.TYPE, new StartQueueCall.Request(group, jobs, starts));
             return Optional.empty();
+        } catch (AuthorizationException e) {
+            throw new AuthorizationException(
+                    "Queue " + group
+                            + " is not set up, because retention would not spare its jobs. You need READ on the group and on topic "
+                            + jobs + ", which 'millrace acl add' grants: " + e.getMessage(),
+                    e);
         } catch (ApiException e) {
             return Optional.of("Retention spares the jobs of topic " + jobs
                     + ", and the group shows them, only after its first worker has connected: " + e.getMessage());

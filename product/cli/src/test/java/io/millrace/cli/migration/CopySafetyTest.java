@@ -146,9 +146,9 @@ class CopySafetyTest {
         source.run("queue create workers --topic jobs");
         source.run("consume jobs --share workers --reject --count 1");
         source.run("consume dlq.workers --from beginning --count 1");
-        assertThat(migrate(ExitCode.DONE, "--topic jobs,dlq.workers")).contains("Ready to switch");
-        target.run("backup " + directory + " --topic jobs,dlq.workers");
-        third.run("restore --no-schemas --topic jobs,dlq.workers " + directory);
+        assertThat(migrate(ExitCode.DONE, "--topic jobs")).contains("Ready to switch");
+        target.run("backup " + directory + " --topic jobs");
+        third.run("restore --no-schemas --topic jobs " + directory);
 
         for (LocalCluster copy : List.of(target, third)) {
             copy.run("queue create workers --topic jobs");

@@ -1,5 +1,8 @@
 package io.millrace.migration.backup;
 
+import static io.millrace.client.AdminResponses.await;
+
+import io.millrace.client.RequestRetries;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.migration.TransferListener;
 import io.millrace.migration.cluster.ClusterCopy;
@@ -19,6 +22,10 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.TopicListing;
+import org.apache.kafka.common.Uuid;
 
 /** Copies a backup into a running cluster. */
 public final class RestoreRun {
@@ -49,7 +56,12 @@ public final class RestoreRun {
         try (FileChannel channel = FileChannel.open(file)) {
             var backup = new BackupReader(file, channel);
             ClusterSnapshot all = backup.snapshot();
-            ClusterSnapshot saved = all.only(selection.select(all.topicNames()))
+            Set<Uuid> inTarget = RequestRetries.call(
+                            () -> await(target.admin().listTopics().listings()))
+                    .stream()
+                    .map(TopicListing::topicId)
+                    .collect(Collectors.toSet());
+            ClusterSnapshot saved = all.only(selection, all.policies().configs(), inTarget)
                     .with(selection.isWholeCluster() ? all.policies() : ClusterPolicies.NONE);
             ClusterSnapshot chosen = saved.withTopicConfig(topicConfig);
             var warnings = new TransferWarnings(listener);

@@ -1,7 +1,7 @@
 package io.millrace.migration.cluster;
 
-import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.migration.records.PartitionRange;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,6 +37,22 @@ public record ClusterSnapshot(
                 policies);
     }
 
+    /**
+     * Keeps the selected topics, and the dead-letter topics of their queues.
+     *
+     * @param configs has the dynamic configuration of the groups
+     * @param inTarget the ids of the target's topics. A target that still has the original of a dead-letter topic needs no copy of it
+     */
+    public ClusterSnapshot only(
+            TopicSelection selection, Map<ConfigResource, Map<String, String>> configs, Set<Uuid> inTarget) {
+        Set<String> names = new HashSet<>(selection.select(topicNames()));
+        Set<String> letters = selection.letterTopics(names, groups, configs);
+        topics.stream()
+                .filter(topic -> letters.contains(topic.name()) && !inTarget.contains(topic.id()))
+                .forEach(topic -> names.add(topic.name()));
+        return only(names);
+    }
+
     public ClusterSnapshot with(ClusterPolicies others) {
         return new ClusterSnapshot(topics, ranges, groups, others);
     }
@@ -61,10 +77,7 @@ public record ClusterSnapshot(
      */
     List<GroupPositions> queues(Map<ConfigResource, Map<String, String>> configs) {
         return groups.stream()
-                .filter(group -> group.share()
-                        && !configs.getOrDefault(group.resource(), Map.of())
-                                .getOrDefault(GroupConfigs.DEAD_LETTER_TOPIC, "")
-                                .isEmpty())
+                .filter(group -> !group.letterTopic(configs).orElse("").isEmpty())
                 .toList();
     }
 

@@ -12,16 +12,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Checks before a restore what retention is going to delete of it. Restored records keep their timestamps. Some may go without
  * the user's consent. A recent backup replaces a lost cluster, so it may lose the records that this cluster would have deleted by now. An
- * older one is restored for its old records, so it may lose only those that had expired when it was saved. Neither may lose all records.
+ * older one is restored for its old records, so it may lose only those that had expired when it was saved. Neither may lose all records,
+ * nor the jobs of a share group.
  *
  * @param accepted whether the user has accepted any such loss
  */
@@ -42,26 +44,54 @@ public record ExpiredRecords(boolean accepted, TransferWarnings warnings) {
          * @param configs has the dynamic configuration of the groups
          */
         default Search sparingJobs(ClusterSnapshot snapshot, Map<ConfigResource, Map<String, String>> configs) {
-            Map<TopicPartition, Long> firstJobs = snapshot.queues(configs).stream()
-                    .flatMap(queue -> queue.offsets().entrySet().stream())
-                    .collect(Collectors.toMap(
-                            Map.Entry::getKey, start -> start.getValue().offset(), Math::min));
+            Set<String> withRecords = snapshot.ranges().stream()
+                    .filter(range -> range.offsets() > 0)
+                    .map(range -> range.partition().topic())
+                    .collect(Collectors.toSet());
+            List<GroupPositions> readers =
+                    snapshot.groups().stream().filter(GroupPositions::share).toList();
             return (range, hasExpired) -> {
                 Expiry plain = in(range, hasExpired);
-                Long firstJob = firstJobs.get(range.partition());
-                if (firstJob == null) {
-                    return plain;
+                long expired = plain.expired();
+                long firstUnheld = Long.MAX_VALUE;
+                boolean hasLetters = false;
+                for (GroupPositions group : readers) {
+                    var start = group.offsets().get(range.partition());
+                    if (start == null) {
+                        continue;
+                    }
+                    long finished = plain.all() - (range.end() - start.offset());
+                    Optional<String> letters = group.letterTopic(configs);
+                    if (letters.isEmpty() && finished >= 0) {
+                        firstUnheld = Math.min(firstUnheld, finished);
+                    } else if (!letters.orElse("").isEmpty()) {
+                        expired = Math.clamp(finished, 0, expired);
+                        hasLetters |= withRecords.contains(letters.orElseThrow());
+                    }
                 }
-                long finished = plain.all() - (range.end() - firstJob);
-                return new Expiry(Math.clamp(finished, 0, plain.expired()), plain.all());
+                return new Expiry(expired, plain.all(), hasLetters && expired > 0, firstUnheld < expired);
             };
         }
     }
 
-    /** Counts the offsets of a partition: all of them, and those before the first record that stays. */
-    public record Expiry(long expired, long all) {
+    /**
+     * Counts the offsets of a partition: all of them, and those before the first record that stays.
+     *
+     * @param isUpperBound whether dead letters may keep some of the expired records
+     * @param losesJobs whether a share group without a dead-letter topic continues at an expired record. The original may have held it
+     *     as a given-up job, which a copy cannot know
+     */
+    public record Expiry(long expired, long all, boolean isUpperBound, boolean losesJobs) {
+        public Expiry(long expired, long all) {
+            this(expired, all, false, false);
+        }
+
         Expiry plus(Expiry other) {
-            return new Expiry(expired + other.expired, all + other.all);
+            return new Expiry(
+                    expired + other.expired,
+                    all + other.all,
+                    isUpperBound || other.isUpperBound,
+                    losesJobs || other.losesJobs);
         }
     }
 
@@ -95,8 +125,8 @@ public record ExpiredRecords(boolean accepted, TransferWarnings warnings) {
         if (!leavesNothing(saved, topics)) {
             long expectedAtMs = nowMs - savedMs <= RECENT.toMillis() ? nowMs : savedMs;
             expired(saved.only(topics.keySet()), search, expectedAtMs)
-                    .forEach((topic, expected) ->
-                            lost.computeIfPresent(topic, (_, now) -> now.expired() > expected.expired() ? now : null));
+                    .forEach((topic, expected) -> lost.computeIfPresent(
+                            topic, (_, now) -> now.losesJobs() || now.expired() > expected.expired() ? now : null));
         }
         if (!accepted && !lost.isEmpty()) {
             throw new MigrationException(
@@ -140,10 +170,13 @@ public record ExpiredRecords(boolean accepted, TransferWarnings warnings) {
                 .limit(NAMED_MAX)
                 .map(topic -> String.format(
                         Locale.ROOT,
-                        "%,d of %,d in %s",
+                        "%s%,d of %,d in %s%s%s",
+                        topic.getValue().isUpperBound() ? "up to " : "",
                         topic.getValue().expired(),
                         topic.getValue().all(),
-                        topic.getKey()))
+                        topic.getKey(),
+                        topic.getValue().isUpperBound() ? " (jobs with a recent dead letter stay)" : "",
+                        topic.getValue().losesJobs() ? " (with jobs that a share group has not finished)" : ""))
                 .collect(Collectors.joining(
                         ", ",
                         "",

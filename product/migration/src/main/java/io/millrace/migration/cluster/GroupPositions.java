@@ -3,9 +3,11 @@ package io.millrace.migration.cluster;
 import static io.millrace.client.AdminResponses.await;
 
 import io.millrace.client.OffsetReader;
+import io.millrace.metadata.config.keys.GroupConfigs;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
@@ -51,6 +53,16 @@ public record GroupPositions(String group, boolean share, Map<TopicPartition, Of
 
     ConfigResource resource() {
         return new ConfigResource(ConfigResource.Type.GROUP, group);
+    }
+
+    /**
+     * Returns the dead-letter topic that is set for a share group. An empty name means that the group drops its given-up jobs.
+     *
+     * @param configs has the dynamic configuration of the groups
+     */
+    Optional<String> letterTopic(Map<ConfigResource, Map<String, String>> configs) {
+        return Optional.ofNullable(configs.getOrDefault(resource(), Map.of()).get(GroupConfigs.DEAD_LETTER_TOPIC))
+                .filter(_ -> share);
     }
 
     GroupPositions only(Predicate<TopicPartition> filter) {

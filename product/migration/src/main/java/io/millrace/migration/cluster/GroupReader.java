@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -41,6 +42,20 @@ record GroupReader(Admin admin, TransferWarnings warnings) {
                         .forEach(piece -> groups.addAll(
                                 share ? shareGroups(piece, partitions) : GroupPositions.read(admin, piece, false))));
         return groups;
+    }
+
+    /** Returns the share groups that read some of these topics, with their stored start offsets. */
+    List<GroupPositions> shareStarts(Set<String> topics) {
+        List<String> ids = list().stream()
+                .filter(group -> group.type().equals(Optional.of(GroupType.SHARE)))
+                .map(GroupListing::groupId)
+                .distinct()
+                .toList();
+        return Pieces.of(ids).stream()
+                .flatMap(piece -> GroupPositions.read(admin, piece, true).stream())
+                .map(group -> group.only(partition -> topics.contains(partition.topic())))
+                .filter(group -> !group.offsets().isEmpty())
+                .toList();
     }
 
     /** ListGroups reports no error for the groups whose coordinator is offline or moves meanwhile. It leaves them out. */

@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -40,9 +42,20 @@ public final class SnapshotReader {
         this.groupReader = new GroupReader(admin, warnings);
     }
 
+    /** Returns the selected topics, and the dead-letter topics of their queues. */
     public List<TopicDefinition> topics(TopicSelection selection) {
-        return RequestRetries.call(
-                () -> topics(selection.select(await(admin.listTopics().names()))));
+        return RequestRetries.call(() -> {
+            Set<String> all = await(admin.listTopics().names());
+            Set<String> names = new TreeSet<>(selection.select(all));
+            if (!selection.isWholeCluster()) {
+                List<GroupPositions> groups = groupReader.shareStarts(names);
+                var configs = new PolicyReader(admin, "source", false, warnings)
+                        .groupConfigs(groups.stream().map(GroupPositions::group).toList());
+                names.addAll(selection.letterTopics(names, groups, configs));
+                names.retainAll(all);
+            }
+            return topics(names);
+        });
     }
 
     public List<TopicDefinition> topics(Collection<String> names) {

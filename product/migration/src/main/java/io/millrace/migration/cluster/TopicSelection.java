@@ -4,11 +4,13 @@ import io.millrace.migration.MigrationException;
 import io.millrace.protocol.ConnectTopics;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Chooses topics by patterns, in which * stands for any characters.
@@ -35,6 +37,19 @@ public record TopicSelection(List<String> included, List<String> excluded) {
         excluded.forEach(pattern -> selected.removeIf(matcher(pattern)));
         selected.removeIf(ConnectTopics::isTransient);
         return selected;
+    }
+
+    /**
+     * Returns the dead-letter topics of the queues that read the selected topics, unless they are excluded. A copy needs them, because
+     * only its letter keeps retention from deleting a job that was given up.
+     */
+    Set<String> letterTopics(
+            Set<String> selected, List<GroupPositions> groups, Map<ConfigResource, Map<String, String>> configs) {
+        return groups.stream()
+                .filter(group -> group.offsets().keySet().stream().anyMatch(each -> selected.contains(each.topic())))
+                .flatMap(group -> group.letterTopic(configs).stream())
+                .filter(new TopicSelection(List.of(), excluded)::includes)
+                .collect(Collectors.toSet());
     }
 
     /** As {@link #select}, for one topic. */

@@ -2,6 +2,7 @@ package io.millrace.migration.live;
 
 import static io.millrace.client.AdminResponses.await;
 
+import io.millrace.client.ClusterAdmin;
 import io.millrace.client.RequestRetries;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.TransferListener;
@@ -19,6 +20,7 @@ import io.millrace.migration.cluster.TopicOrigins;
 import io.millrace.migration.cluster.TopicSelection;
 import io.millrace.migration.cluster.TransferReport;
 import io.millrace.migration.cluster.TransferWarnings;
+import io.millrace.migration.cluster.UnheldJobs;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.PartitionWorkers;
 import io.millrace.migration.schemas.SchemaImport;
@@ -231,6 +233,7 @@ public final class MigrationRun {
                 selection.isWholeCluster() ? policies.read(snapshot.policies()) : ClusterPolicies.NONE));
         groupConfigs =
                 selection.isWholeCluster() ? next.policies().configs() : policies.groupConfigs(next.shareGroups());
+        UnheldJobs.report(ClusterAdmin.operations(source.admin()), next, groupConfigs, warnings);
         SourceRules.requireSomePolicies(hadTopics, snapshot.policies(), next.policies());
         hadTopics = !identity.topicIds().isEmpty();
         if (!hasCheckedEarlierCopies) {

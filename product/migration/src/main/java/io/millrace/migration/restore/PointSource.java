@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
@@ -96,7 +97,7 @@ final class PointSource implements BatchSource {
                 tails,
                 point.groups().stream().map(PointSource::positions).toList(),
                 selection.isWholeCluster() ? policies() : ClusterPolicies.NONE);
-        return all.only(selection.select(all.topicNames()));
+        return all.only(selection, policies().configs(), Set.of());
     }
 
     /** Describes what the point lacks although it should have it. */

@@ -228,6 +228,8 @@ abstract class RecordPageChecks {
                         "queue",
                         "create",
                         "retried",
+                        "--topic",
+                        topic,
                         "--backoff",
                         "1h",
                         "--order",

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The producers of one log (KIP-98). Checks the sequences and transactions of their batches. Owned by the log's writer, and by the loading
  * thread before the log is open.
  *
- * <p>Two things differ from Kafka. The number of producers is limited by a {@link ProducerBudget}: above the limit, those that have been
+ * <p>Three things differ from Kafka. Retries of the batches of a former leader are recognised for longer. The number of producers is limited by a {@link ProducerBudget}: above the limit, those that have been
  * idle longest and have no open transaction are evicted. Like an expired producer, an evicted one continues with any sequence. And a
  * producer expires when it has been idle for the configured time, whatever timestamps its records have. So a producer of old records
  * does not lose its state at once.
@@ -246,6 +246,7 @@ public final class ProducerStates {
         short epoch = RecordBatchFormat.producerEpoch(batches, at);
         long baseOffset = RecordBatchFormat.baseOffset(batches, at);
         ProducerState state = stateOrNew(id, nowMs);
+        state.noteLeaderEpoch(RecordBatchFormat.leaderEpoch(batches, at), nowMs);
         state.add(epoch, ProducedBatch.of(batches, at, baseOffset), nowMs);
         if (!RecordBatchFormat.isTransactional(batches, at)) {
             return null;

@@ -11,6 +11,7 @@ enum FileKind {
     CLUSTER("meta/cluster"),
     CLEAN_SHUTDOWN("meta/run"),
     CLOCK("meta/clock"),
+    TOPIC_DEFAULTS("meta/topic-defaults"),
     LOG_DIRS("meta/directories"),
     LOG_DIR_ID("meta\\.properties"),
     COMMANDS("meta/commands-\\d+\\.log"),

@@ -55,7 +55,9 @@ public final class SimulatedTopics {
         updateImage();
     }
 
+    /** Keeps the proof of the deletion, as a cluster does. */
     public void delete(String name) {
+        image = image.withDeleted(image.deleted().withDiscarded(List.of(id(name))));
         topics.remove(name);
         updateImage();
     }

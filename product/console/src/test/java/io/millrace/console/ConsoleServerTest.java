@@ -242,7 +242,7 @@ class ConsoleServerTest {
             member.subscribe(List.of("jobs"));
             await().atMost(ConsoleClient.PATIENCE)
                     .until(() -> !member.poll(Duration.ofMillis(50)).isEmpty());
-            console.awaitText("group?group=workers", "'counts':{'locked':3,'delivered':0,'waiting':0}");
+            console.awaitText("group?group=workers", "'counts':{'locked':3,'delivered':0,'waiting':0,'givenUp':0}");
             assertThat(console.send("reset-offsets", reset)).contains("has active members");
             assertThat(console.send("delete-offsets", reset)).contains("has active members");
             assertThat(console.send("delete-group", "{'group':'workers'}")).contains("has active members");

@@ -122,12 +122,18 @@ final class Compatibility {
                     read,
                     "is repeated only in the " + (read.isRepeated() ? "reader" : "writer")
                             + ". That is compatible only for strings, bytes and messages");
-        } else if (read.getJavaType() == JavaType.MESSAGE) {
+        } else if (read.getJavaType() == JavaType.MESSAGE && !(isWrapper(read) && isWrapper(written))) {
             enqueue(read.getMessageType(), written.getMessageType());
         } else {
             LogicalMeanings.problem(meaning(read, readerParameters), meaning(written, writerParameters))
                     .ifPresent(reason -> add(read, "changes its meaning: " + reason));
         }
+    }
+
+    /** A wrapper such as {@code Int64Value} is a scalar that can be null, so its field can have a logical type. */
+    private static boolean isWrapper(FieldDescriptor field) {
+        return field.getJavaType() == JavaType.MESSAGE
+                && field.getMessageType().getFile().getName().equals("google/protobuf/wrappers.proto");
     }
 
     private static String meaning(FieldDescriptor field, Function<FieldDescriptor, Map<String, String>> parameters) {

@@ -95,9 +95,25 @@ class ProtobufCompatibilityTest {
                 .isEmpty();
     }
 
+    @Test
+    void refusesAnotherUnitOfATimeInAWrapper() throws Exception {
+        String wrapper = "google.protobuf.Int64Value";
+        assertThat(time(wrapper, "NanoTimestamp").problemsReading(time(wrapper, "Timestamp")))
+                .singleElement()
+                .asString()
+                .contains("timestamp-nanos would read the writer's timestamp-millis");
+        assertThat(time(wrapper, "Timestamp").problemsReading(time(wrapper, "Timestamp")))
+                .isEmpty();
+    }
+
     private static ParsedSchema time(String name) throws InvalidSchemaException {
-        return proto3("import \"confluent/meta.proto\"; message M { int64 a = 1 [(confluent.field_meta) = "
-                + "{params: [{key: \"connect.name\", value: \"io.debezium.time." + name + "\"}]}]; }");
+        return time("int64", name);
+    }
+
+    private static ParsedSchema time(String type, String name) throws InvalidSchemaException {
+        return proto3("import \"confluent/meta.proto\"; import \"google/protobuf/wrappers.proto\"; message M { " + type
+                + " a = 1 [(confluent.field_meta) = " + "{params: [{key: \"connect.name\", value: \"io.debezium.time."
+                + name + "\"}]}]; }");
     }
 
     private static ParsedSchema importing(String packageName, String type) throws InvalidSchemaException {

@@ -45,6 +45,19 @@ record JsonLeaf(List<String> path, String text, boolean isText) {
         return leaves;
     }
 
+    /** Returns the names of all fields as texts, because a map has data there. Each has the path of its object, or {@code value.*} at the top. */
+    static List<JsonLeaf> namesOf(@Nullable String value) {
+        List<JsonLeaf> names = new ArrayList<>();
+        forEachToken(value, parser -> {
+            if (parser.hasToken(JsonToken.FIELD_NAME)) {
+                List<String> object = path(parser.getParsingContext().getParent());
+                names.add(new JsonLeaf(
+                        object.size() > 1 ? object : List.of(RowEncoding.VALUE, "*"), parser.getText(), true));
+            }
+        });
+        return names;
+    }
+
     private static List<String> path(JsonStreamContext context) {
         List<String> path = context.inRoot() ? new ArrayList<>(List.of(RowEncoding.VALUE)) : path(context.getParent());
         if (context.inObject()) {

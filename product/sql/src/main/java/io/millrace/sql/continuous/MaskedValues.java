@@ -64,6 +64,9 @@ final class MaskedValues {
                         inMaskedObjects(fields).stream())
                 .toList();
         fields.addAll(passed);
+        if (!searched.isEmpty()) {
+            fields.addAll(JsonLeaf.namesOf(value));
+        }
         SetMultimap<String, Copy> copies = LinkedHashMultimap.create();
         for (JsonLeaf field : fields) {
             Stream.concat(masked.get(field.text()).stream().limit(SEARCHED_MAX), searched.stream())
@@ -121,10 +124,11 @@ final class MaskedValues {
         if (copies.isEmpty()) {
             return;
         }
-        List<JsonLeaf> fields =
-                Stream.concat(JsonLeaf.allOf(row).stream(), passed.stream()).toList();
+        List<JsonLeaf> fields = new ArrayList<>(JsonLeaf.allOf(row));
+        fields.addAll(passed);
         // A change of the case or the type hides nothing.
         Set<JsonLeaf> kept = fields.stream().map(JsonLeaf::asText).collect(Collectors.toSet());
+        fields.addAll(JsonLeaf.namesOf(row));
         for (JsonLeaf field : fields) {
             for (Copy copy : copies.get(field.text())) {
                 if (!kept.contains(copy.masked().asText()) && isPassedOn(copy.field(), field)) {

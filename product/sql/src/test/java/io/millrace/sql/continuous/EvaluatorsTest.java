@@ -500,6 +500,16 @@ class EvaluatorsTest {
                 .hasMessageContaining("has the same value");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"'by':{'A@x':1}", "'by':[{'to a@x':null}]", "'a@x':true"})
+    void maskStopsAtItsValueInTheKeysOfAMap(String field) {
+        for (String mask : List.of("value.* EXCLUDE (email)", "struct_update(value, email := '*') AS value")) {
+            assertThatThrownBy(() -> run("SELECT " + mask + " FROM t", records("{'email':'a@x'," + field + "}")))
+                    .hasMessageContaining("has the same value")
+                    .hasMessageNotContaining("a@x");
+        }
+    }
+
     @Test
     void maskStopsAtItsValueInHeadersThatAStarCopies() {
         var records = records("{'email':'a@x'}");
@@ -516,6 +526,8 @@ class EvaluatorsTest {
             value.* EXCLUDE (name) => {'name':'Ann Smith','product':{'name':'Tea'}}
             value.* EXCLUDE (state) => {'state':'delivered','text':'It was delivered'}
             value.* EXCLUDE (sent, n) => {'sent':'2026-01-31','paid':'2026-01-31','n':1234567890,'m':1234567890}
+            value.* EXCLUDE (email, seen) => {'email':'a@x','seen':{'a@x':1},'votes':{'b@y':2}}
+            struct_update(value, email := '*', seen := value.seen) AS value => {'email':'a@x','seen':{'a@x':1}}
             value.* EXCLUDE (email), value.email AS contact => {'email':'a@x'}
             value.* REPLACE (lower(value.email) AS email) => {'email':'A@x','billing':{'email':'A@x'}}
             struct_update(value, email := '*', login := value.login) AS value => {'email':'a@x','login':'a@x'}

@@ -33,7 +33,6 @@ record SimulationPlan(
     static final long FIRST_REDRIVE_SEED = 2_000_000;
     static final long FIRST_SINGLE_REPLICA_SEED = -2_000_000;
     static final long FIRST_TRANSPORT_SEED = -4_000_000;
-    static final long FIRST_RACK_READER_SEED = -6_000_000;
 
     /** The parts that only some runs have. */
     enum Extra {
@@ -50,10 +49,7 @@ record SimulationPlan(
         SINGLE_REPLICA,
 
         /** The brokers are in three racks, and the topics of clients replicate through a bucket. */
-        BUCKET_TRANSPORT,
-
-        /** The brokers are in three racks, and consumers read in each of them. */
-        RACK_READERS
+        BUCKET_TRANSPORT
     }
 
     static SimulationPlan random(Random random, Set<Extra> extras) {
@@ -74,14 +70,8 @@ record SimulationPlan(
     }
 
     static Set<Extra> extrasOf(long seed, PlantedBug bug) {
-        if (bug.needsRackReaders()) {
-            return Set.of(Extra.RACK_READERS);
-        }
         if (bug != PlantedBug.NONE) {
             return bug.needsShareGroup() ? Set.of(Extra.SHARE_GROUP) : Set.of();
-        }
-        if (seed < FIRST_TRANSPORT_SEED) {
-            return seed % 3 == 0 ? EnumSet.of(Extra.RACK_READERS, Extra.BUCKET_TRANSPORT) : Set.of(Extra.RACK_READERS);
         }
         if (seed < FIRST_SINGLE_REPLICA_SEED) {
             Extra further = List.of(Extra.RETENTION, Extra.DAMAGED_BATCHES, Extra.SHARE_GROUP, Extra.TIERED_STORAGE)
@@ -100,7 +90,7 @@ record SimulationPlan(
             case SHARE_GROUP -> seed < FIRST_SHARE_GROUP_SEED;
             case WAITING_RECORDS -> seed < FIRST_SHARE_GROUP_SEED || seed % 3 == 0;
             case REDRIVES -> seed < FIRST_REDRIVE_SEED;
-            case SINGLE_REPLICA, BUCKET_TRANSPORT, RACK_READERS -> true;
+            case SINGLE_REPLICA, BUCKET_TRANSPORT -> true;
         });
         return extras;
     }

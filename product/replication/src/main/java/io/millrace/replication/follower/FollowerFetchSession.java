@@ -37,8 +37,6 @@ public final class FollowerFetchSession {
     /** The leader has no room for a session: each request contains all partitions. */
     private boolean sessionRefused;
 
-    private boolean needsRenewal;
-
     public FollowerFetchSession(FetchLimits limits) {
         this.limits = limits;
     }
@@ -70,7 +68,7 @@ public final class FollowerFetchSession {
 
     /** Whether the leader does not have all current positions yet. */
     boolean hasChanges() {
-        return !changed.isEmpty() || needsRenewal;
+        return !changed.isEmpty();
     }
 
     /**
@@ -83,10 +81,6 @@ public final class FollowerFetchSession {
 
     /** Builds the next request, without the replica state. Its positions count as reported. */
     public FetchRequestData nextRequest() {
-        if (needsRenewal) {
-            needsRenewal = false;
-            restart();
-        }
         FetchRequestData request = new FetchRequestData()
                 .setMaxWaitMs(isStarting() ? 0 : limits.waitMaxMs())
                 .setMinBytes(limits.minBytes())
@@ -157,11 +151,6 @@ public final class FollowerFetchSession {
             epoch = INITIAL_EPOCH;
         }
         return true;
-    }
-
-    /** Like {@link #restart}, but that request may overtake the one in progress. Without a session, each response is complete anyway. */
-    void renew() {
-        needsRenewal = !sessionRefused;
     }
 
     /**

@@ -8,7 +8,6 @@ import org.apache.kafka.common.protocol.Errors;
  * @param logConfirmed see {@link LogConfirmation}
  * @param epochStartOffset as leader: the log end offset at the start of the leader epoch. An earlier leader may have committed
  *     records up to it
- * @param servesAsFollower whether this broker follows, and consumers may read here
  */
 record PartitionStatus(
         LeaderAndEpoch leaderAndEpoch,
@@ -16,8 +15,7 @@ record PartitionStatus(
         boolean logOpen,
         boolean logConfirmed,
         boolean appendsPaused,
-        long epochStartOffset,
-        boolean servesAsFollower) {
+        long epochStartOffset) {
 
     /** NONE, or the error of all requests. */
     Errors stopped() {
@@ -39,8 +37,10 @@ record PartitionStatus(
         return error != Errors.NONE || serves ? error : Errors.NOT_LEADER_OR_FOLLOWER;
     }
 
-    /** See {@link Partition#checkReplica}. */
+    /** A follower whose log may be short serves no consumers. Its end would make them reset their offsets. */
     Errors checkReplica(int currentLeaderEpoch) {
-        return servesAsFollower ? leaderAndEpoch.checkEpoch(currentLeaderEpoch) : checkLeader(currentLeaderEpoch);
+        return role instanceof PartitionRole.Follower && (logConfirmed || leaderAndEpoch.isInSync())
+                ? leaderAndEpoch.checkEpoch(currentLeaderEpoch)
+                : checkLeader(currentLeaderEpoch);
     }
 }

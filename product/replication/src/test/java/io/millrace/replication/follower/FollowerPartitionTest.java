@@ -287,11 +287,6 @@ class FollowerPartitionTest implements FollowerPartition.Fetcher {
     }
 
     @Override
-    public void renewSession() {
-        throw new AssertionError("no fetch is overtaken");
-    }
-
-    @Override
     public void waitForSpace(FollowerPartition partition) {
         calls.add("waitForSpace");
     }

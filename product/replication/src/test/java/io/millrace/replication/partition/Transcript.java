@@ -34,7 +34,6 @@ import io.millrace.replication.partition.PartitionEvent.AppendsPaused;
 import io.millrace.replication.partition.PartitionEvent.AppendsResumed;
 import io.millrace.replication.partition.PartitionEvent.ComparisonChecked;
 import io.millrace.replication.partition.PartitionEvent.ComparisonForced;
-import io.millrace.replication.partition.PartitionEvent.ContactNoted;
 import io.millrace.replication.partition.PartitionEvent.CopyStarted;
 import io.millrace.replication.partition.PartitionEvent.FollowerFetched;
 import io.millrace.replication.partition.PartitionEvent.FollowerReported;
@@ -220,7 +219,6 @@ final class Transcript {
             case "queue-written" -> step(new QueueWritten());
             case "fetch" -> fetch(line);
             case "leader" -> leaderResponds(line);
-            case "contact" -> step(new ContactNoted(line.number("epoch", epoch), !line.flag("lost", false)));
             case "wait" -> waitSeconds(line.number());
             case "idle" -> idleSeconds(line.number());
             case "controller-rejects" -> controllerRejects(line);

@@ -132,9 +132,8 @@ public final class BrokerComponents {
                         1,
                         new FetchLimits(300, 1, 8_192, 32_768),
                         100,
-                        ReplicationConfig.Selector.RACK,
-                        30_000,
-                        Broker.SESSION_TIMEOUT_NANOS / Timeline.MILLIS));
+                        ReplicationConfig.Selector.DEFAULT,
+                        30_000));
         cluster.transportBucket().ifPresent(this::replicateThrough);
         tiered = cluster.bucket()
                 .map(bucket -> TieredComponents.open(bucket.faults(), host, process, metadata, effective, replication));

@@ -75,7 +75,7 @@ public final class MetadataQuorum {
     }
 
     /** Host of the leader, or -1. */
-    public int leader() {
+    int leader() {
         return leader;
     }
 

@@ -70,9 +70,6 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
     }
 
     void start() {
-        if (fetcher instanceof Fetcher.Follower follower) {
-            reader.replication().heardFrom(follower.brokerId());
-        }
         fetchContext.begin(wait);
         List<FetchedPartition> partitions = partitionsToRead();
         LogOpener logs = new LogOpener();

@@ -38,6 +38,7 @@
     <module>product/network</module>
     <module>product/http</module>
     <module>product/formats</module>
+    <module>product/find</module>
     <module>product/monitoring</module>
     <module>product/registry</module>
     <module>product/console</module>
@@ -46,6 +47,7 @@
     <module>product/migration</module>
     <module>product/standby</module>
     <module>product/sql</module>
+    <module>product/tables</module>
     <module>product/connect</module>
     <module>product/cli</module>
     <module>packages/distribution</module>
@@ -86,6 +88,7 @@
     <duckdb.version>2.0.0.1</duckdb.version>
     <!-- The jar with the native library. Without a classifier it has those of all platforms, and is the only one for macOS. -->
     <duckdb.classifier/>
+    <iceberg.version>1.12.0</iceberg.version>
     <jose4j.version>0.9.7</jose4j.version>
     <nimbus.oidc.version>11.39.1</nimbus.oidc.version>
     <jspecify.version>1.0.0</jspecify.version>
@@ -222,6 +225,11 @@
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
+        <artifactId>millrace-find</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
         <artifactId>millrace-monitoring</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -258,6 +266,11 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-sql</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-tables</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -74,6 +74,10 @@
       <groupId>io.millrace</groupId>
       <artifactId>millrace-sql</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-tables</artifactId>
+    </dependency>
     <!-- The launcher adds its jars for 'millrace connect' only. -->
     <dependency>
       <groupId>io.millrace</groupId>

@@ -1,6 +1,6 @@
 package io.millrace.benchmarks;
 
-import io.millrace.broker.api.records.FetchHandler;
+import io.millrace.broker.api.fetch.FetchHandler;
 import io.millrace.protocol.RequestHeader;
 import io.millrace.protocol.ResponseFrame;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.millrace.benchmarks;
 
 import io.millrace.broker.api.RequestContext;
-import io.millrace.broker.api.records.FetchHandler;
-import io.millrace.broker.api.records.FetchSessions;
+import io.millrace.broker.api.fetch.FetchHandler;
+import io.millrace.broker.api.fetch.FetchSessions;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.MetadataCommand.CreateCluster;

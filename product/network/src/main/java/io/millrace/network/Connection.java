@@ -11,6 +11,8 @@ import io.millrace.network.ConnectionState.HandedOver;
 import io.millrace.network.ConnectionState.Unidentified;
 import io.millrace.network.frame.FrameReader;
 import io.millrace.network.frame.SendBuffer;
+import io.millrace.network.limit.ChannelSlot;
+import io.millrace.network.limit.RateLimitedLogger;
 import io.millrace.network.stats.CloseReason;
 import io.millrace.network.stats.ConnectionUsage;
 import io.millrace.protocol.ForwardedUser;

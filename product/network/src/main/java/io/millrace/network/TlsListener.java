@@ -3,6 +3,8 @@ package io.millrace.network;
 import io.millrace.network.frame.FrameReader;
 import io.millrace.network.frame.TlsHandler;
 import io.millrace.network.frame.TlsOutput;
+import io.millrace.network.limit.RateLimitedLogger;
+import io.millrace.network.limit.UnauthenticatedConnections;
 import io.millrace.network.stats.CloseReason;
 import io.millrace.security.tls.BrokerTls;
 import io.millrace.security.tls.ListenerTls;

@@ -7,6 +7,8 @@ import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.cluster.join.PeerConnections;
 import io.millrace.network.TestHandlers.EchoHandler;
 import io.millrace.network.TestHandlers.ManualFetchHandler;
+import io.millrace.network.limit.ConnectionQuota;
+import io.millrace.network.limit.ConnectionSlots;
 import io.millrace.network.peer.BrokerConnections;
 import io.millrace.security.BrokerKey;
 import io.millrace.system.BlockingPool;

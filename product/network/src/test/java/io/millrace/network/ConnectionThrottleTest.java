@@ -8,6 +8,8 @@ import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.metadata.access.QuotaKey;
 import io.millrace.network.TestHandlers.EchoHandler;
 import io.millrace.network.TestHandlers.ManualProduceHandler;
+import io.millrace.network.limit.AcceptLimits;
+import io.millrace.network.limit.ConnectionQuota;
 import io.millrace.protocol.ProduceAcknowledgement;
 import io.millrace.system.BlockingPool;
 import java.io.IOException;

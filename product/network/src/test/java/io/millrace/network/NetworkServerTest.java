@@ -14,6 +14,8 @@ import io.millrace.network.NetworkConfig.ConnectionLimits;
 import io.millrace.network.TestHandlers.EchoHandler;
 import io.millrace.network.TestHandlers.ManualProduceHandler;
 import io.millrace.network.TestHandlers.PendingRequest;
+import io.millrace.network.limit.ChannelSlot;
+import io.millrace.network.limit.ConnectionQuota;
 import io.millrace.protocol.ProduceBatches;
 import io.millrace.system.BlockingPool;
 import io.netty.buffer.UnpooledByteBufAllocator;

@@ -11,6 +11,8 @@ import io.millrace.broker.api.users.SaslHandshakeHandler;
 import io.millrace.broker.cluster.join.PeerConnections;
 import io.millrace.metadata.StoredScramCredential;
 import io.millrace.network.TestHandlers.EchoHandler;
+import io.millrace.network.limit.ConnectionQuota;
+import io.millrace.network.limit.UnauthenticatedConnections;
 import io.millrace.security.ClusterKey;
 import io.millrace.security.acl.Authorizer;
 import io.millrace.security.acl.Principals;

@@ -2,9 +2,9 @@ package io.millrace.server;
 
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.ChangeSubmitter;
-import io.millrace.broker.api.records.FetchSessions;
+import io.millrace.broker.api.fetch.FetchSessions;
+import io.millrace.broker.api.produce.StorageLimit;
 import io.millrace.broker.api.records.RecordApis;
-import io.millrace.broker.api.records.StorageLimit;
 import io.millrace.broker.api.transactions.ProducerIds;
 import io.millrace.broker.api.transactions.TransactionApis;
 import io.millrace.broker.groups.GroupCoordinatorElections;

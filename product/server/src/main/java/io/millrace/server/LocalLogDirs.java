@@ -1,8 +1,8 @@
 package io.millrace.server;
 
-import io.millrace.broker.cluster.LogDirStatus;
-import io.millrace.broker.cluster.MissingLogDirs;
 import io.millrace.broker.cluster.join.StartupWait;
+import io.millrace.broker.cluster.logdir.LogDirStatus;
+import io.millrace.broker.cluster.logdir.MissingLogDirs;
 import io.millrace.broker.load.ReplicaLoadMeter;
 import io.millrace.broker.memory.BrokerMemory;
 import io.millrace.metadata.ClusterImage;

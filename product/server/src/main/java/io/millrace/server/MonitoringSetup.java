@@ -4,7 +4,7 @@ import io.millrace.admin.connector.ConnectorReports;
 import io.millrace.api.report.ActivityRows;
 import io.millrace.api.report.ActivityRows.BrokerRow;
 import io.millrace.broker.cluster.ClusterNode;
-import io.millrace.broker.cluster.LogDirStatus;
+import io.millrace.broker.cluster.logdir.LogDirStatus;
 import io.millrace.broker.memory.BrokerMemory;
 import io.millrace.broker.topics.DeletedTopicRetention;
 import io.millrace.http.HttpBudgets;

@@ -1,7 +1,7 @@
 package io.millrace.teams;
 
 import io.millrace.api.teams.TeamsReport;
-import io.millrace.broker.api.records.StorageLimit;
+import io.millrace.broker.api.produce.StorageLimit;
 import io.millrace.broker.memory.BrokerMemory;
 import io.millrace.coordinator.TeamShares;
 import io.millrace.metadata.ClusterImage;

@@ -10,6 +10,7 @@ import io.millrace.broker.cluster.join.JoinResponse.Removed;
 import io.millrace.broker.cluster.join.JoinResponse.Retry;
 import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.broker.cluster.join.Succession;
+import io.millrace.broker.cluster.logdir.LogDirStatus;
 import io.millrace.broker.slow.WorkSources;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;

@@ -1,6 +1,7 @@
 package io.millrace.broker.cluster;
 
 import io.millrace.broker.cluster.join.StartupWait;
+import io.millrace.broker.cluster.logdir.MissingLogDirs;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.MetadataCommand.DataLoss;

@@ -1,5 +1,6 @@
 package io.millrace.broker.cluster;
 
+import io.millrace.broker.cluster.logdir.LogDirStatus;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.controller.QuorumState;

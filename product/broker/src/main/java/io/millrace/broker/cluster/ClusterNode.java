@@ -5,6 +5,7 @@ import io.millrace.broker.cluster.join.FormerCluster;
 import io.millrace.broker.cluster.join.PeerConnectionRouter;
 import io.millrace.broker.cluster.join.StartCheck;
 import io.millrace.broker.cluster.join.StartupWait;
+import io.millrace.broker.cluster.logdir.LogDirStatus;
 import io.millrace.broker.cluster.upgrade.ClusterMigration;
 import io.millrace.broker.slow.WorkSources;
 import io.millrace.metadata.BrokerRegistration;

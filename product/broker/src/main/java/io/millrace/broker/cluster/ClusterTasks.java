@@ -1,5 +1,11 @@
 package io.millrace.broker.cluster;
 
+import io.millrace.broker.cluster.controller.ActiveController;
+import io.millrace.broker.cluster.controller.ControllerHandover;
+import io.millrace.broker.cluster.controller.ControllerTransfer;
+import io.millrace.broker.cluster.logdir.DiskProbe;
+import io.millrace.broker.cluster.logdir.FailedLogDirs;
+import io.millrace.broker.cluster.logdir.LogDirStatus;
 import io.millrace.broker.cluster.upgrade.ClusterMigration;
 import io.millrace.broker.load.FullDiskReporter;
 import io.millrace.broker.load.LoadReporter;

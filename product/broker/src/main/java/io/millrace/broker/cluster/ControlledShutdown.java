@@ -1,5 +1,7 @@
 package io.millrace.broker.cluster;
 
+import io.millrace.broker.cluster.controller.ControllerTransfer;
+import io.millrace.broker.cluster.controller.QuorumVoters;
 import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;

@@ -1,6 +1,9 @@
 package io.millrace.broker.cluster;
 
 import io.millrace.broker.cluster.join.StartupWait;
+import io.millrace.broker.cluster.logdir.DiskProbe;
+import io.millrace.broker.cluster.logdir.FailedLogDirs;
+import io.millrace.broker.cluster.logdir.LogDirStatus;
 import io.millrace.broker.slow.WorkSources;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerState;

@@ -1,5 +1,7 @@
 package io.millrace.broker.cluster;
 
+import io.millrace.broker.cluster.controller.ControllerTransfer;
+import io.millrace.broker.cluster.controller.TransferAttempts;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
 import java.io.IOException;

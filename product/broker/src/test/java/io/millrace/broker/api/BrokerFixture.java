@@ -2,8 +2,8 @@ package io.millrace.broker.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.api.records.ProduceHandler;
-import io.millrace.broker.api.records.StorageLimit;
+import io.millrace.broker.api.produce.ProduceHandler;
+import io.millrace.broker.api.produce.StorageLimit;
 import io.millrace.broker.verification.TransactionVerifier;
 import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.FeatureLevel;

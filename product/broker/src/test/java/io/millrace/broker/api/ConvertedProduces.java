@@ -1,6 +1,6 @@
 package io.millrace.broker.api;
 
-import io.millrace.broker.api.records.ProduceHandler;
+import io.millrace.broker.api.produce.ProduceHandler;
 import io.millrace.protocol.HandCodedMessage;
 import io.millrace.protocol.ProduceBatches;
 import io.millrace.protocol.ProduceBatches.PartitionBatch;

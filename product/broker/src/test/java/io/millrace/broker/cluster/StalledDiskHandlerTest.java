@@ -2,6 +2,7 @@ package io.millrace.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.cluster.controller.ControllerTransfer;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.millrace.broker.cluster.join.PeerConnectionRouter;
+import io.millrace.broker.cluster.logdir.LogDirStatus;
 import io.millrace.broker.cluster.upgrade.ClusterMigration;
 import io.millrace.broker.slow.WorkSources;
 import io.millrace.metadata.BrokerRegistration;

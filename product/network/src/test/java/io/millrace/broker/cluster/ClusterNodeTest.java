@@ -9,6 +9,7 @@ import io.millrace.broker.cluster.join.JoinRequest;
 import io.millrace.broker.cluster.join.JoinResponse;
 import io.millrace.broker.cluster.join.JoinResponse.Admitted;
 import io.millrace.broker.cluster.join.PeerConnectionRouter;
+import io.millrace.broker.cluster.logdir.LogDirStatus;
 import io.millrace.broker.slow.WorkSources;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerRegistration.Endpoint;

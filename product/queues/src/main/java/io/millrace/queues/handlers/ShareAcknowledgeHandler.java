@@ -1,8 +1,8 @@
 package io.millrace.queues.handlers;
 
 import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.CurrentLeaders;
 import io.millrace.broker.api.RequestContext;
-import io.millrace.broker.api.records.CurrentLeaders;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.queues.delivery.Acknowledgement;

@@ -1,6 +1,6 @@
 package io.millrace.queues.handlers;
 
-import io.millrace.broker.api.records.CurrentLeaders;
+import io.millrace.broker.api.CurrentLeaders;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.queues.share.AcquiredRecords;

@@ -2,7 +2,7 @@ package io.millrace.simulation.cluster;
 
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.ChangeSubmitter;
-import io.millrace.broker.api.records.StorageLimit;
+import io.millrace.broker.api.produce.StorageLimit;
 import io.millrace.broker.api.transactions.ProducerIds;
 import io.millrace.broker.groups.InternalTopicLog;
 import io.millrace.broker.topics.TopicDefaults;

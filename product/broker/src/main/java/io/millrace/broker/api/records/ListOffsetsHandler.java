@@ -3,6 +3,7 @@ package io.millrace.broker.api.records;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.DamagedReads;
 import io.millrace.broker.api.Futures;
+import io.millrace.broker.api.LogOpener;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.Partition;

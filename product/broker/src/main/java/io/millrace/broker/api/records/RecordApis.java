@@ -1,6 +1,11 @@
 package io.millrace.broker.api.records;
 
 import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.fetch.CopyHandler;
+import io.millrace.broker.api.fetch.FetchHandler;
+import io.millrace.broker.api.fetch.FetchSessions;
+import io.millrace.broker.api.produce.ProduceHandler;
+import io.millrace.broker.api.produce.StorageLimit;
 import io.millrace.broker.verification.TransactionVerifier;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.millrace.broker.api.BrokerFixture;
 import io.millrace.broker.api.FetchRequests;
+import io.millrace.broker.api.fetch.FetchHandler;
+import io.millrace.broker.api.fetch.FetchSessions;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.CommitRemoteLogs;
 import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;

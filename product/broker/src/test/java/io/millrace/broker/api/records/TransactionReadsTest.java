@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.BrokerFixture;
 import io.millrace.broker.api.FetchRequests;
+import io.millrace.broker.api.fetch.FetchHandler;
+import io.millrace.broker.api.fetch.FetchSessions;
 import io.millrace.protocol.TransactionMarker;
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.protocol.state.StateKind;

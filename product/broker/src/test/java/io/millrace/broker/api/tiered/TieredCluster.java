@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.BrokerFixture;
 import io.millrace.broker.api.CountingRequestContext;
-import io.millrace.broker.api.records.FetchHandler;
-import io.millrace.broker.api.records.FetchSessions;
+import io.millrace.broker.api.fetch.FetchHandler;
+import io.millrace.broker.api.fetch.FetchSessions;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.ClusterImage;

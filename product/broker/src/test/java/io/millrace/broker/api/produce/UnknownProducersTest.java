@@ -1,0 +1,107 @@
+package io.millrace.broker.api.produce;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.broker.api.BrokerFixture;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class UnknownProducersTest {
+    private static final TopicIdPartition PARTITION = new TopicIdPartition(new Uuid(1, 1), 0, "t");
+    private static final Errors RETRY = Errors.NOT_ENOUGH_REPLICAS;
+
+    private final UnknownProducers producers = new UnknownProducers(10 * UnknownProducers.ENTRY_BYTES);
+
+    private static ByteBuffer batch(long producerId, int sequence) {
+        return BrokerFixture.copy(MemoryRecords.withIdempotentRecords(
+                        Compression.NONE, producerId, (short) 0, sequence, new SimpleRecord(new byte[1]))
+                .buffer());
+    }
+
+    /** Sends batches to a partition that has the record of another producer. */
+    private static List<Errors> produce(Path directory, int... sequences) throws Exception {
+        try (var broker = new BrokerFixture(directory)) {
+            broker.create("t", 1);
+            broker.produce("t", 0, batch(8, 0));
+            var handler = broker.produceHandler();
+            List<Errors> errors = new ArrayList<>();
+            for (int sequence : sequences) {
+                var request = BrokerFixture.produceRequest("t", 0, batch(7, sequence));
+                var response = broker.send(handler, 12, request, ProduceResponseData.class);
+                errors.add(
+                        Errors.forCode(BrokerFixture.partitionResponse(response).errorCode()));
+            }
+            return errors;
+        }
+    }
+
+    private boolean isRefused(long producerId, int sequence, long nowNanos) {
+        return producers
+                .arrived(PARTITION, batch(producerId, sequence), nowNanos, nowNanos)
+                .mayOvertake();
+    }
+
+    @Test
+    void establishedLeaderDoubtsOnlyBatchesBehindOneThatItHasNotAppended() {
+        long now = UnknownProducers.KEPT_NANOS;
+        assertThat(producers.arrived(PARTITION, batch(7, 50), now, 0).mayOvertake())
+                .isFalse();
+        var second = producers.arrived(PARTITION, batch(7, 51), now, 0);
+        assertThat(second.mayOvertake()).isTrue();
+
+        producers.appended(second);
+
+        assertThat(producers.arrived(PARTITION, batch(7, 52), now, 0).mayOvertake())
+                .isFalse();
+    }
+
+    @Test
+    void keepsOrderIfAnotherBrokerHasRefusedTheFirstBatch(@TempDir Path directory) throws Exception {
+        assertThat(produce(directory, 1, 2, 0, 1, 2))
+                .containsExactly(RETRY, RETRY, Errors.NONE, Errors.NONE, Errors.NONE);
+    }
+
+    @Test
+    void acceptsRetryOfAProducerWhoseStateHasExpired(@TempDir Path directory) throws Exception {
+        assertThat(produce(directory, 50, 51, 50, 51)).containsExactly(RETRY, RETRY, Errors.NONE, Errors.NONE);
+    }
+
+    @Test
+    void refusesLaterBatchesWhileTheOldestFailsForOtherReasons() {
+        for (int round = 0; round < 3; round++) {
+            producers.arrived(PARTITION, batch(7, 0), 0, 0);
+            assertThat(isRefused(7, 1, 0)).isTrue();
+            assertThat(isRefused(7, 2, 0)).isTrue();
+        }
+        assertThat(isRefused(7, 1, 0))
+                .as("the producer has given up its first batch")
+                .isFalse();
+    }
+
+    @Test
+    void keepsOrderWhenSequencesWrapAround() {
+        assertThat(isRefused(7, Integer.MAX_VALUE, 0)).isTrue();
+        assertThat(isRefused(7, 3, 0)).isTrue();
+        assertThat(isRefused(7, Integer.MAX_VALUE, 0)).isFalse();
+    }
+
+    @Test
+    void acceptsFurtherProducersUntilAbandonedEntriesHaveExpired() {
+        for (int id = 1; id <= 10; id++) {
+            assertThat(isRefused(id, 1, 0)).isTrue();
+        }
+        assertThat(isRefused(0, 1, 0)).isFalse();
+        assertThat(isRefused(0, 1, UnknownProducers.KEPT_NANOS)).isTrue();
+    }
+}

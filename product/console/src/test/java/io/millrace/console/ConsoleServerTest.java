@@ -411,6 +411,17 @@ class ConsoleServerTest {
     }
 
     @Test
+    void refusesToSendAKeyOfTwoPartitionsToACompactedTopic() throws Exception {
+        console.createTopic("split", 1);
+        console.createTopic("table", 1);
+        console.post("produce", "{'topic':'split','key':'k','value':'v'}");
+        String again = "{'topic':'split','target':'table','records':'0:0','splitKey':'0:0 and 1:0'}";
+        assertThat(console.post("send-again", again)).contains("'sent':1");
+        console.post("configure-topic", "{'topic':'table','key':'cleanup.policy','value':'compact'}");
+        assertThat(console.post("send-again", again)).contains("'sent':0", "0:0 and 1:0", "table is compacted");
+    }
+
+    @Test
     void putsAKeyWhereTheProducersOfTheTopicPutIt() throws Exception {
         for (String topic : List.of("by-crc32", "by-hand", "by-nobody")) {
             console.createTopic(topic, 3);

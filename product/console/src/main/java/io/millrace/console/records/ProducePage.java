@@ -1,10 +1,12 @@
 package io.millrace.console.records;
 
+import io.millrace.console.view.ConfigListing;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
 import io.millrace.formats.HeaderNames;
+import io.millrace.formats.SplitKeys;
 import io.millrace.formats.registry.RecordPart;
 import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.SchemaEncoder;
@@ -30,6 +32,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.header.Header;
@@ -38,6 +41,7 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +84,7 @@ public record ProducePage(ConsoleView view) {
         var placement = new KeyPlacement(view, target);
         int sent = 0;
         try {
+            requireKnownOrder(request, List.of(source.name(), target.name()));
             int named = namedPartition(request, target);
             for (String position : positions) {
                 String[] parts = position.split(":", 2);
@@ -102,6 +107,26 @@ public record ProducePage(ConsoleView view) {
                     .put("throttled", true);
         } catch (ConsoleException | IOException | ApiException e) {
             return new JsonObject().put("sent", sent).put("failure", e.getMessage());
+        }
+    }
+
+    /** The page sends its records in several requests, so it finds a key that is in two partitions itself, and names it in each. */
+    private void requireKnownOrder(ConsoleRequest request, List<String> topics) throws ConsoleException, IOException {
+        Optional<String> records = request.find("splitKey");
+        if (records.isEmpty()) {
+            return;
+        }
+        List<String> described = topics.stream()
+                .distinct()
+                .filter(name -> view.allows(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, name))
+                .toList();
+        Map<String, String> policies =
+                new ConfigListing(view, view.brokerId()).ofTopics(described, TopicConfig.CLEANUP_POLICY_CONFIG);
+        Optional<String> reason = SplitKeys.needForOrder(topics, policies::get);
+        if (reason.isPresent()) {
+            throw new ConsoleException("The records " + records.get()
+                    + " have the same key in two partitions, so it is unknown which is the latest. " + reason.get()
+                    + " Send the older records first, and then the newer ones");
         }
     }
 

@@ -5,7 +5,6 @@ import { h, button, copyButton, note, recordLink, tag } from './dom.js';
 import { bytes, hexDump } from './format.js';
 import { dialog } from './forms.js';
 import { indented, isJson, jsonLine, jsonTree } from './json.js';
-import { inOrderOfWriting } from './record-order.js';
 import { sendAgain } from './send-again.js';
 import { mayOnSomeTopic } from './session.js';
 import { table } from './table.js';
@@ -81,10 +80,10 @@ async function completeAll(query, listed) {
 }
 
 /**
- * In the order of writing, so that the latest record of a key stays the latest when the file is produced.
+ * In the order of each partition, so that the latest record of a key stays the latest when the file is produced.
  * @param {Values} query @param {StoredRecord[]} listed
  */
-export const download = async (query, listed) => saveJson(query.topic, await completeAll(query, inOrderOfWriting(listed)));
+export const download = async (query, listed) => saveJson(query.topic, await completeAll(query, listed.toSorted((a, b) => a.offset - b.offset)));
 
 /** @param {Values} query @param {StoredRecord[]} listed @param {string[]} columns paths of fields */
 export const downloadCsv = async (query, listed, columns) => save(`${query.topic}.csv`, csv(await completeAll(query, listed), columns));

@@ -4,12 +4,14 @@ import { post } from './api.js';
 import { h, show, note } from './dom.js';
 import { plural } from './format.js';
 import { ask, input } from './forms.js';
-import { inOrderOfWriting } from './record-order.js';
 
 const COPIES_PER_REQUEST = 20;
 /** The headers in which a dead letter names its topic: those of share groups and queries, Kafka Connect, Kafka Streams and Spring. */
 const ORIGIN_HEADERS = ['__dlq.errors.topic', '__connect.errors.topic', '__streams.errors.topic', 'kafka_dlt-original-topic'];
 const DEAD_LETTER_SUFFIX = /[._-](dlq|dlt|dead-?letters?)$/i, DEAD_LETTER_PREFIX = /^(dlq|dlt|dead-?letters?)[._-]/i;
+
+/** @param {StoredRecord} record */
+const position = record => `${record.partition}:${record.offset}`;
 
 /** The different values of some headers. @param {StoredRecord[]} records @param {string[]} names */
 const headerValues = (records, names) =>
@@ -21,9 +23,22 @@ function proposal(topic, origins) {
   return DEAD_LETTER_PREFIX.test(topic) ? '' : topic.replace(DEAD_LETTER_SUFFIX, '');
 }
 
+/** Returns the positions of two records that have one key in different partitions. @param {StoredRecord[]} records */
+function splitKey(records) {
+  /** @type {Map<string, StoredRecord>} */
+  const firsts = new Map();
+  for (const record of records) {
+    if (!record.key) continue;
+    const key = JSON.stringify([record.key.size, record.key.text, record.key.hex]), first = firsts.get(key) ?? record;
+    if (first.partition !== record.partition) return `${position(first)} and ${position(record)}`;
+    firsts.set(key, first);
+  }
+  return undefined;
+}
+
 /** After a failure, the next press continues with the records that were not sent. @param {string} topic @param {StoredRecord[]} records */
 export function sendAgain(topic, records) {
-  const positions = inOrderOfWriting(records).map(record => `${record.partition}:${record.offset}`);
+  const positions = records.toSorted((a, b) => a.offset - b.offset).map(position), split = splitKey(records);
   const origins = headerValues(records, ORIGIN_HEADERS), [group] = headerValues(records, ['__dlq.errors.group']);
   const empty = origins.length && records.filter(record => !record.key && !record.value).length;
   let sent = 0;
@@ -36,7 +51,7 @@ export function sendAgain(topic, records) {
       h('a', { href: addressOf('group', group) }, `the page of ${group}`), '.'),
   ], 'Send', async ({ target }, status, action) => {
     while (sent < positions.length && status.isConnected) {
-      const answer = await post('send-again', { topic, target, records: positions.slice(sent, sent + COPIES_PER_REQUEST).join() });
+      const answer = await post('send-again', { topic, target, splitKey: split, records: positions.slice(sent, sent + COPIES_PER_REQUEST).join() });
       sent += answer.sent;
       const progress = `Sent ${sent} of ${positions.length} to ${target}.`;
       if (answer.failure && !answer.throttled) throw new Error(`${progress} ${answer.failure}`);

@@ -247,10 +247,10 @@ class ConsoleIT {
     }
 
     @Test
-    void sendsTheRecordsOfAKeyThatHasChangedItsPartitionInOrder() throws Exception {
+    void refusesToSendAKeyOfTwoPartitionsToACompactedTopic() throws Exception {
         JavaClients clients = new JavaClients(broker.bootstrap());
         String grown = clients.createTopic("grown", 2);
-        String target = clients.createTopic("merged", 1);
+        String target = clients.createTopic("merged", 1, Map.of("cleanup.policy", "compact"));
         long now = System.currentTimeMillis();
         try (var producer = clients.producer(Map.of())) {
             producer.send(new ProducerRecord<>(grown, 0, now - 2, "key", "first"))
@@ -264,8 +264,15 @@ class ConsoleIT {
         browser.press("Send 3 again");
         browser.enter("To topic", target);
         browser.press("Send");
+        browser.awaitText("have the same key in two partitions");
+        String events = clients.createTopic("events", 1);
+        browser.enter("To topic", events);
+        browser.press("Send");
         browser.awaitText("Sent 3 of 3");
-        assertThat(clients.readAll(target, 1)).map(copy -> copy.value()).containsExactly("first", "second", "third");
+        assertThat(clients.readAll(events, 1))
+                .map(copy -> copy.value())
+                .hasSize(3)
+                .containsSubsequence("first", "second");
     }
 
     @Test

@@ -4,8 +4,8 @@ import static io.millrace.cli.InProcessCommands.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.acl.AclRole;
-import io.millrace.cli.acl.AclText;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.insight.change.AclText;
 import io.millrace.server.BrokerServer;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -7,6 +7,7 @@ import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
+import io.millrace.insight.change.AclText;
 import io.millrace.metadata.access.UserGroups;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,7 +93,7 @@ final class AclActivateCommand extends AdminCommand {
                     "superUser",
                     isSuperUser,
                     "acls",
-                    acls.stream().map(AclText::json).toList());
+                    acls.stream().map(AclListing::json).toList());
         }
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.cli.acl;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.client.SuperUsers;
+import io.millrace.insight.change.AclText;
 import io.millrace.security.acl.AclPatterns;
 import java.util.List;
 import java.util.Set;
@@ -41,7 +42,7 @@ final class AclAddCommand extends AdminCommand {
         await(admin.createAcls(acls).all());
         warnOfUnusedPrincipal(admin, options.requirePrincipal());
         if (json) {
-            AclText.sorted(acls).forEach(acl -> printJson(AclText.json(acl)));
+            AclText.sorted(acls).forEach(acl -> printJson(AclListing.json(acl)));
             return;
         }
         AclText.sorted(acls).forEach(acl -> print("Added " + AclText.line(acl) + "\n"));

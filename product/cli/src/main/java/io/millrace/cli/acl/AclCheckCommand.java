@@ -4,6 +4,7 @@ import io.millrace.api.admin.UserGroupsReport;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
 import io.millrace.client.SuperUsers;
+import io.millrace.insight.change.AclText;
 import io.millrace.metadata.access.UserGroups;
 import io.millrace.protocol.TokenPrincipal;
 import io.millrace.security.acl.AclDecision;

@@ -2,6 +2,7 @@ package io.millrace.cli.acl;
 
 import io.millrace.api.admin.UserGroupsReport;
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.insight.change.AclText;
 import io.millrace.metadata.access.UserGroups;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -29,9 +30,9 @@ final class AclListCommand extends AdminCommand {
         }
         warnOfInactiveGroups(admin, UserGroups.namedIn(acls));
         if (json) {
-            AclText.sorted(acls).forEach(acl -> printJson(AclText.json(acl)));
+            AclText.sorted(acls).forEach(acl -> printJson(AclListing.json(acl)));
         } else {
-            print(acls.isEmpty() ? "No ACLs: 'millrace acl add' creates them.\n" : AclText.table(acls));
+            print(acls.isEmpty() ? "No ACLs: 'millrace acl add' creates them.\n" : AclListing.table(acls));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.cli.acl;
 
 import io.millrace.cli.command.CliException;
+import io.millrace.insight.change.AclText;
 import io.millrace.security.acl.AclPatterns;
 import io.millrace.security.acl.SubjectAcls;
 import java.util.ArrayList;

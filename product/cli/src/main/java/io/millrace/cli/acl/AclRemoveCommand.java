@@ -4,6 +4,7 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.insight.change.AclText;
 import io.millrace.system.Amounts;
 import java.util.Collection;
 import java.util.List;
@@ -53,7 +54,7 @@ final class AclRemoveCommand extends AdminCommand {
         }
         Collection<AclBinding> removed = await(admin.deleteAcls(filters).all());
         for (AclBinding acl : AclText.sorted(removed)) {
-            printTextOrJson("Removed " + AclText.line(acl) + "\n", AclText.json(acl));
+            printTextOrJson("Removed " + AclText.line(acl) + "\n", AclListing.json(acl));
         }
         ofRole.ifPresent(AclRemoveCommand::requireNoneKept);
         if (removed.isEmpty()) {

@@ -6,6 +6,7 @@ import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
 import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
+import io.millrace.insight.change.AclText;
 import io.millrace.metadata.team.TeamLimits;
 import io.millrace.security.acl.AclPatterns;
 import io.millrace.security.acl.SubjectAcls;

@@ -1,5 +1,6 @@
 package io.millrace.cli.acl;
 
+import io.millrace.insight.change.AclText;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,10 +1,10 @@
 package io.millrace.cli.apply;
 
-import io.millrace.cli.acl.AclText;
 import io.millrace.cli.apply.plan.Change;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
+import io.millrace.insight.change.AclText;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;

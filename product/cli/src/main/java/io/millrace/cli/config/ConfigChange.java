@@ -1,9 +1,9 @@
 package io.millrace.cli.config;
 
-import io.millrace.cli.apply.plan.ConfigRemovals;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.topic.ConfigEdits;
+import io.millrace.insight.change.ConfigRemovals;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

@@ -3,7 +3,7 @@ package io.millrace.cli.group;
 import io.millrace.api.queues.DeadLetterReport;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.Quantities;
+import io.millrace.cli.command.TimeOption;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.quota.PrefixLimits;
@@ -223,7 +223,7 @@ final class QueueCreateCommand extends AdminCommand {
     }
 
     private static String millis(String option, String text) {
-        return Long.toString(Quantities.requireMillis(option, text));
+        return Long.toString(TimeOption.millis(option, text));
     }
 
     /** Brokers write no letters to a topic whose name they do not allow. */

@@ -1,6 +1,6 @@
 package io.millrace.cli.quota;
 
-import io.millrace.cli.command.Quantities;
+import io.millrace.system.Quantities;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

@@ -1,7 +1,7 @@
 package io.millrace.cli.topic;
 
-import io.millrace.cli.apply.plan.SettingText;
 import io.millrace.cli.command.CliException;
+import io.millrace.insight.change.SettingText;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -4,7 +4,7 @@ import io.millrace.api.teams.ExpireTransactionalIdsCall;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
-import io.millrace.cli.command.Quantities;
+import io.millrace.cli.command.TimeOption;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import picocli.CommandLine.Command;
@@ -38,7 +38,7 @@ final class TransactionExpireCommand extends AdminCommand {
         if (prefix.isEmpty()) {
             throw CliException.usage("--prefix must not be empty.");
         }
-        long idleMs = Quantities.requireMillis("--idle", idle);
+        long idleMs = TimeOption.millis("--idle", idle);
         if (isConfirmed(confirmation, () -> "This removes " + text(expire(admin, idleMs, true)))) {
             int ids = expire(admin, idleMs, false);
             printResult("Removed " + text(ids), "ids", ids);

@@ -1,7 +1,6 @@
 package io.millrace.cli.apply.cluster;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.millrace.cli.acl.AclText;
 import io.millrace.cli.apply.plan.Prefixes;
 import io.millrace.cli.apply.plan.Resources;
 import io.millrace.cli.apply.plan.Resources.SchemaVersion;
@@ -15,6 +14,7 @@ import io.millrace.formats.registry.RegistryErrorException;
 import io.millrace.formats.registry.RegistryExport;
 import io.millrace.formats.registry.SchemaSource;
 import io.millrace.formats.registry.VersionedSchema;
+import io.millrace.insight.change.AclText;
 import io.millrace.migration.schemas.RegistryUnavailableException;
 import io.millrace.registry.state.Companions;
 import io.millrace.registry.state.CompatibilityLevel;

@@ -1,7 +1,7 @@
 package io.millrace.cli.apply.file;
 
 import io.millrace.cli.acl.AclRole;
-import io.millrace.cli.acl.AclText;
+import io.millrace.insight.change.AclText;
 import io.millrace.security.acl.AclPatterns;
 import io.millrace.security.acl.SubjectAcls;
 import java.util.ArrayList;

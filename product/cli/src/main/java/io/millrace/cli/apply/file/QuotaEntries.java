@@ -1,9 +1,9 @@
 package io.millrace.cli.apply.file;
 
-import io.millrace.cli.apply.plan.SettingText;
-import io.millrace.cli.command.Quantities;
 import io.millrace.cli.quota.QuotaTarget;
+import io.millrace.insight.change.SettingText;
 import io.millrace.metadata.access.QuotaKey;
+import io.millrace.system.Quantities;
 import java.math.BigDecimal;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package io.millrace.cli.apply.file;
 
-import io.millrace.cli.acl.AclText;
 import io.millrace.cli.apply.plan.Resources;
 import io.millrace.cli.apply.plan.Resources.SchemaVersion;
 import io.millrace.cli.apply.plan.Resources.SubjectSpec;
@@ -13,6 +12,7 @@ import io.millrace.formats.registry.VersionedSchema.Attachment;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.SchemaReference;
 import io.millrace.formats.schema.SchemaType;
+import io.millrace.insight.change.AclText;
 import io.millrace.registry.state.CompatibilityLevel;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.millrace.cli.apply.file;
 
-import io.millrace.cli.acl.AclText;
+import io.millrace.insight.change.AclText;
 import io.millrace.metadata.config.SimilarKeys;
 import java.util.Collection;
 import java.util.List;

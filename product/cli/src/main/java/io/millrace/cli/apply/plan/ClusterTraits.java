@@ -1,5 +1,6 @@
 package io.millrace.cli.apply.plan;
 
+import io.millrace.insight.change.SettingText;
 import io.millrace.metadata.config.keys.BrokerClusterKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.TopicConfigs;

@@ -1,7 +1,7 @@
 package io.millrace.cli.apply.plan;
 
-import io.millrace.cli.acl.AclText;
 import io.millrace.cli.quota.QuotaTarget;
+import io.millrace.insight.change.AclText;
 import io.millrace.metadata.team.TeamLimits;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.quota.ClientQuotaEntity;

@@ -1,6 +1,5 @@
 package io.millrace.cli.apply.plan;
 
-import io.millrace.cli.acl.AclText;
 import io.millrace.cli.apply.plan.Resources.SubjectSpec;
 import io.millrace.cli.apply.plan.VersionNumbering.NumberedVersion;
 import io.millrace.cli.schema.FileCompatibility;
@@ -10,6 +9,7 @@ import io.millrace.formats.registry.SchemaSource;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.SchemaReference;
 import io.millrace.formats.schema.SchemaText;
+import io.millrace.insight.change.AclText;
 import io.millrace.registry.state.CompatibilityLevel;
 import java.util.ArrayList;
 import java.util.HashMap;

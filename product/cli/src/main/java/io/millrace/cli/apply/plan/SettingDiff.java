@@ -1,5 +1,6 @@
 package io.millrace.cli.apply.plan;
 
+import io.millrace.insight.change.SettingText;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;

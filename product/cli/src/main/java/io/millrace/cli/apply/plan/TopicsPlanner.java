@@ -2,6 +2,7 @@ package io.millrace.cli.apply.plan;
 
 import io.millrace.cli.apply.plan.Resources.TopicSpec;
 import io.millrace.cli.group.QueueSetup;
+import io.millrace.insight.change.ConfigRemovals;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

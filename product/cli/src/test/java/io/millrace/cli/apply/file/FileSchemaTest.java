@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.millrace.cli.acl.AclText;
 import io.millrace.cli.apply.plan.ActualState;
 import io.millrace.cli.apply.plan.ClusterTraits;
 import io.millrace.cli.apply.plan.Resources;
@@ -14,6 +13,7 @@ import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaMismatchException;
 import io.millrace.formats.schema.SchemaText;
 import io.millrace.formats.schema.SchemaType;
+import io.millrace.insight.change.AclText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

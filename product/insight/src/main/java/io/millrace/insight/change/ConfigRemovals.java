@@ -1,6 +1,5 @@
-package io.millrace.cli.apply.plan;
+package io.millrace.insight.change;
 
-import io.millrace.cli.group.QueueSetup;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerRemoteKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
@@ -30,7 +29,7 @@ public final class ConfigRemovals {
     }
 
     /** Returns what a change removes. An empty value is a default that the user may not read, and counts as the worst one. */
-    static Optional<String> of(String key, Optional<String> before, Optional<String> after) {
+    public static Optional<String> of(String key, Optional<String> before, Optional<String> after) {
         if (before.isPresent() && before.equals(after)) {
             return Optional.empty();
         }
@@ -46,7 +45,7 @@ public final class ConfigRemovals {
                 when(shrinks, "old records of a key sooner");
             case TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG -> when(turnsOff, "the records in tiered storage");
             case TopicConfigs.RESTORE_POINT_ENABLE -> when(turnsOff, "its records from new restore points");
-            case QueueSetup.ENABLE -> when(turnsOff, "new dead letters");
+            case TopicConfig.ERRORS_DEADLETTERQUEUE_GROUP_ENABLE_CONFIG -> when(turnsOff, "new dead letters");
             case TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG ->
                 when(!after.equals(Optional.of("false")), "acknowledged records at an unclean election");
             case TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG ->

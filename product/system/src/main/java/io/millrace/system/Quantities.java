@@ -1,4 +1,4 @@
-package io.millrace.cli.command;
+package io.millrace.system;
 
 import java.util.Locale;
 import java.util.Optional;
@@ -28,13 +28,6 @@ public final class Quantities {
             default -> TimeUnit.DAYS;
         };
         return Optional.of(unit.toMillis(Long.parseLong(time.group(1))));
-    }
-
-    /** Reads the time of an option, and tells the user if it is none. */
-    public static long requireMillis(String option, String text) {
-        return millis(text)
-                .orElseThrow(() -> CliException.usage(
-                        option + ": invalid value '" + text + "'. Use a time such as 500ms, 30s, 15m, 2h or 7d."));
     }
 
     /** Reads a number that may end in K, M, G or T. These are multiples of 1,024, also if written KB, Ki or KiB. Empty for other text, and for a size that no long holds. */

@@ -1,9 +1,9 @@
-package io.millrace.cli.apply.plan;
+package io.millrace.insight.change;
 
-import io.millrace.cli.command.Quantities;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.metadata.config.keys.TopicConfigs;
+import io.millrace.system.Quantities;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;

@@ -1,20 +1,17 @@
-package io.millrace.cli.acl;
+package io.millrace.insight.change;
 
-import io.millrace.cli.output.JsonText;
-import io.millrace.cli.output.Table;
 import io.millrace.security.acl.AclPatterns;
 import io.millrace.security.acl.SubjectAcls;
+import io.millrace.system.UntrustedText;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.jspecify.annotations.Nullable;
 
 /** ACLs as users read them. */
 public final class AclText {
@@ -30,25 +27,13 @@ public final class AclText {
                 .toList();
     }
 
-    static String table(Collection<AclBinding> acls) {
-        var table = new Table("PRINCIPAL", "ACCESS", "OPERATION", "RESOURCE", "FROM");
-        for (AclBinding acl : sorted(acls)) {
-            table.row(
-                    acl.entry().principal(),
-                    word(acl.entry().permissionType()),
-                    word(acl.entry().operation()),
-                    resource(acl.pattern()),
-                    acl.entry().host());
-        }
-        return table.text();
-    }
-
     /** One ACL in a sentence: {@code User:ann: allow write on topic orders*}. */
     public static String line(AclBinding acl) {
         String host =
                 acl.entry().host().equals("*") ? "" : " from " + acl.entry().host();
-        return Table.printable(acl.entry().principal() + ": " + word(acl.entry().permissionType()) + " "
-                + word(acl.entry().operation()) + " on " + resource(acl.pattern()) + host);
+        return UntrustedText.oneLine(
+                acl.entry().principal() + ": " + word(acl.entry().permissionType()) + " "
+                        + word(acl.entry().operation()) + " on " + resource(acl.pattern()) + host);
     }
 
     public static String word(Enum<?> value) {
@@ -66,22 +51,11 @@ public final class AclText {
         return SubjectAcls.subject(pattern.resourceType(), pattern.name());
     }
 
-    private static String type(ResourcePattern pattern) {
+    public static String type(ResourcePattern pattern) {
         return subject(pattern).isPresent() ? "subject" : word(pattern.resourceType());
     }
 
-    private static String name(ResourcePattern pattern) {
+    public static String name(ResourcePattern pattern) {
         return subject(pattern).orElse(pattern.name());
-    }
-
-    static Map<String, @Nullable Object> json(AclBinding acl) {
-        return JsonText.object(
-                "principal", acl.entry().principal(),
-                "access", word(acl.entry().permissionType()),
-                "operation", word(acl.entry().operation()),
-                "resourceType", type(acl.pattern()),
-                "resourceName", name(acl.pattern()),
-                "patternType", word(acl.pattern().patternType()),
-                "host", acl.entry().host());
     }
 }

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +33,12 @@ final class BrokerConnectionPool {
 
     private final Queue<Request> waiting = new ArrayDeque<>();
     private long waitingBytes;
-    private int connecting;
+
+    /** The start of each attempt to connect, by its number. An attempt includes the look-up of the address and the login. */
+    private final Map<Long, Long> connecting = new HashMap<>();
+
+    private long attempts;
+
     private boolean dispatching;
 
     interface Connector {
@@ -87,9 +94,10 @@ final class BrokerConnectionPool {
         while (!waiting.isEmpty()) {
             BrokerConnection best = leastBusy();
             boolean isIdle = best != null && best.inFlight() == 0;
-            if (!isIdle && connecting < waiting.size() && connections.size() + connecting < kind.connectionsMax()) {
-                connecting++;
-                var _ = connector.connect(this::dispatch).whenComplete(this::connected);
+            if (!isIdle
+                    && connecting.size() < waiting.size()
+                    && connections.size() + connecting.size() < kind.connectionsMax()) {
+                connect();
             } else if (best == null || best.inFlight() >= kind.inFlightMax()) {
                 return;
             } else if (isIdle && best.isAuthenticated() != connector.canAuthenticate()) {
@@ -113,8 +121,19 @@ final class BrokerConnectionPool {
         return best;
     }
 
+    private void connect() {
+        long attempt = attempts++;
+        connecting.put(attempt, System.nanoTime());
+        var _ = connector.connect(this::dispatch).whenComplete((connection, failure) -> {
+            if (connecting.remove(attempt) != null) {
+                connected(connection, failure);
+            } else if (connection != null) {
+                connection.close(); // another one has taken its place
+            }
+        });
+    }
+
     private void connected(@Nullable BrokerConnection connection, @Nullable Throwable failure) {
-        connecting--;
         if (connection != null && connection.isOpen()) {
             connections.add(connection);
         } else {
@@ -136,8 +155,12 @@ final class BrokerConnectionPool {
         }
     }
 
-    /** Closes idle connections, and fails the requests that have waited too long for a connection or for their response. */
+    /**
+     * Closes idle connections, and fails the requests that have waited too long for a connection or for their response. It also gives up
+     * attempts to connect: while one hangs, a single waiting request would never cause another.
+     */
     void expire(long nowNanos, long responseNanosMax) {
+        connecting.values().removeIf(startNanos -> nowNanos - startNanos > responseNanosMax);
         while (!waiting.isEmpty() && nowNanos - waiting.element().response().createdNanos() > responseNanosMax) {
             takeWaiting()
                     .response()
@@ -145,6 +168,7 @@ final class BrokerConnectionPool {
         }
         List.copyOf(connections).forEach(each -> each.closeIfTimedOut(nowNanos, responseNanosMax, IDLE_NANOS_MAX));
         connections.removeIf(connection -> !connection.isOpen());
+        dispatch();
     }
 
     private IOException notSent(String reason) {

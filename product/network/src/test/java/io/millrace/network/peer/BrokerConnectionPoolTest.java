@@ -7,8 +7,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -22,8 +24,14 @@ class BrokerConnectionPoolTest implements BrokerConnectionPool.Connector {
     private final BrokerConnectionPool pool = pool(ApiKeys.LIST_OFFSETS);
     private boolean reachable = true;
 
+    /** The results of the next attempts to connect. */
+    private final Queue<CompletableFuture<BrokerConnection>> attempts = new ArrayDeque<>();
+
     @Override
     public CompletableFuture<BrokerConnection> connect(Runnable onRoom) {
+        if (!attempts.isEmpty()) {
+            return attempts.remove();
+        }
         if (!reachable) {
             return CompletableFuture.failedFuture(new IOException("Connection refused"));
         }
@@ -105,6 +113,36 @@ class BrokerConnectionPoolTest implements BrokerConnectionPool.Connector {
         pool.expire(System.nanoTime() + 2, 1);
 
         assertThat(responses).allMatch(CompletableFuture::isCompletedExceptionally);
+    }
+
+    @Test
+    void connectsAgainAfterALoginThatHangs() {
+        var hanging = new CompletableFuture<BrokerConnection>();
+        attempts.add(hanging);
+        var first = send(pool, 1, 16);
+
+        pool.expire(System.nanoTime() + 2, 1);
+        var second = send(pool, 1, 16);
+        echo();
+
+        assertThat(first.getFirst()).isCompletedExceptionally();
+        assertThat(second.getFirst()).isCompletedWithValue(0);
+        hanging.complete(connect(() -> {}).join());
+        assertThat(channels).map(EmbeddedChannel::isOpen).containsExactly(true, false);
+    }
+
+    @Test
+    void waitsForALoginThatIsSlow() {
+        var slow = new CompletableFuture<BrokerConnection>();
+        attempts.add(slow);
+        var responses = send(pool, 1, 16);
+
+        pool.expire(System.nanoTime(), Long.MAX_VALUE);
+        slow.complete(connect(() -> {}).join());
+        echo();
+
+        assertThat(responses.getFirst()).isCompletedWithValue(0);
+        assertThat(channels).hasSize(1);
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class StartedBroker implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration DUMP_TIMEOUT = Duration.ofSeconds(30);
     private static final int RECENT_LINES = 25;
     private static final Path ON_DISK = Checkout.moduleTarget().resolve("brokers");
     private static final Path IN_MEMORY = Path.of("/dev/shm");
@@ -258,6 +260,18 @@ public final class StartedBroker implements AutoCloseable {
     /** Sends SIGCONT. */
     public void resume() {
         signal("CONT");
+    }
+
+    /** Sends SIGQUIT, at which the JVM prints its threads to the log, and returns a sentence that says where they are. */
+    public String dumpThreads() {
+        long start = logLength();
+        signal("QUIT");
+        try {
+            Awaitility.await().atMost(DUMP_TIMEOUT).until(() -> logAfter(start).contains("JNI global refs"));
+            return "The threads are at the end of " + logFile();
+        } catch (ConditionTimeoutException e) {
+            return "The broker has not printed its threads to " + logFile() + " within " + DUMP_TIMEOUT;
+        }
     }
 
     private void signal(String name) {

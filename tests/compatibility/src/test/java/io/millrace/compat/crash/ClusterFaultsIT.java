@@ -83,7 +83,13 @@ final class ClusterFaultsIT {
             try {
                 runCampaign(campaign, network, hosts.getLast(), durability.equals("disk"), (long) (SECONDS * share));
             } catch (RuntimeException | AssertionError e) {
-                throw new AssertionError(e + "\nFaults: " + injected + "\n" + cluster.recentLogs(), e);
+                String logs = cluster.recentLogs();
+                List<String> dumps = cluster.brokers().stream()
+                        .filter(StartedBroker::isAlive)
+                        .map(StartedBroker::dumpThreads)
+                        .toList();
+                throw new AssertionError(
+                        e + "\nFaults: " + injected + "\n" + logs + "\n" + String.join("\n", dumps), e);
             } finally {
                 cluster.killIfAlive();
             }

@@ -124,7 +124,7 @@ export class Client {
 
   // --- groups
 
-  async member (stop, emit, { group, topic, session }) {
+  async member (stop, emit, { group, topic, session, rack }) {
     // kafkajs also rejects promises that no caller has when a connection is reset, and recovers.
     process.on('unhandledRejection', failure => {
       if (!failure.retriable) throw failure
@@ -132,6 +132,7 @@ export class Client {
     })
     const consumer = this.kafka.consumer({
       groupId: group,
+      rackId: rack,
       sessionTimeout: session,
       rebalanceTimeout: 2 * session,
       heartbeatInterval: 500,

@@ -116,7 +116,7 @@ class Client:
 
     # --- groups
 
-    def member(self, stopping, emit, group, topic, session):
+    def member(self, stopping, emit, group, topic, session, rack=""):
         consumer = confluent_kafka.Consumer(
             {
                 **self.connection,
@@ -124,6 +124,7 @@ class Client:
                 "auto.offset.reset": "earliest",
                 "enable.auto.commit": False,
                 "session.timeout.ms": session,
+                "client.rack": rack,
                 "heartbeat.interval.ms": 500,
                 "reconnect.backoff.max.ms": 200,
             }

@@ -33,10 +33,12 @@ import io.millrace.replication.transport.BucketTransport;
 import io.millrace.replication.transport.TransportLimits;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -81,6 +83,9 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
     private final ReplicationThrottle throttle = new ReplicationThrottle();
     /** The partitions for the next round of checks. Idle ones are not among them. */
     private final Queue<Partition> checked = new ConcurrentLinkedQueue<>();
+
+    /** The time of each follower's last fetch, by broker id. The partitions do not see the fetches of an idle session. */
+    private final Map<Integer, Long> lastFetchNanos = new ConcurrentHashMap<>();
 
     private final AtomicBoolean checksScheduled = new AtomicBoolean();
 
@@ -374,9 +379,36 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
             return THIS_REPLICA;
         }
         return partition.followersWith(fetchOffset).stream()
-                .filter(follower -> isInRack(rack, follower))
+                .filter(follower -> isInRack(rack, follower) && hasFetchedRecently(follower))
                 .findFirst()
                 .orElse(THIS_REPLICA);
+    }
+
+    /**
+     * Selects the replica for a consumer that this one does not serve: the leader. An error would not do for a consumer that was sent
+     * here, because KafkaJS stays with its preferred replica until a response names another.
+     *
+     * @param rack the consumer's; empty if the request has none
+     * @return a broker id, or {@link #THIS_REPLICA} if the consumer gets an error
+     */
+    public int replacingReplica(Partition partition, String rack) {
+        int leader = partition.leader();
+        return rack.isEmpty() || !readsInRack() || leader < 0 || leader == replicas.brokerId() ? THIS_REPLICA : leader;
+    }
+
+    /** Notes a fetch request of a follower, whichever partitions it names. */
+    public void heardFrom(int brokerId) {
+        if (image.brokers().containsKey(brokerId)) {
+            lastFetchNanos.put(brokerId, environment.nanoTime().getAsLong());
+        }
+    }
+
+    /** A follower that is cut off stays in the in-sync set of an idle partition. */
+    private boolean hasFetchedRecently(int brokerId) {
+        Long lastNanos = lastFetchNanos.get(brokerId);
+        return lastNanos != null
+                && environment.nanoTime().getAsLong() - lastNanos
+                        <= TimeUnit.MILLISECONDS.toNanos(config.followerSilenceMaxMs());
     }
 
     private boolean readsInRack() {

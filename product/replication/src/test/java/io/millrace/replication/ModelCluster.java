@@ -41,7 +41,7 @@ final class ModelCluster {
     static final String TOPIC = "t";
     static final Uuid TOPIC_ID = new Uuid(7, 7);
     static final ReplicationConfig CONFIG = new ReplicationConfig(
-            300, 1, new FetchLimits(50, 1, 1 << 20, 1 << 20), 100, ReplicationConfig.Selector.DEFAULT, 300);
+            300, 1, new FetchLimits(50, 1, 1 << 20, 1 << 20), 100, ReplicationConfig.Selector.DEFAULT, 300, 9_000);
 
     final VirtualTime time = new VirtualTime();
     final Random random;

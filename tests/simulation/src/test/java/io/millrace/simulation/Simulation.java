@@ -80,6 +80,7 @@ final class Simulation {
     private final Optional<TieredWorkload> tiered;
     private final Optional<TransportWorkload> transport;
     private final Optional<ShareWorkload> shares;
+    private final Optional<RackReaderWorkload> rackReaders;
     private final List<PartitionProducer> producers = new ArrayList<>();
     private final List<PartitionConsumer> consumers = new ArrayList<>();
 
@@ -113,6 +114,8 @@ final class Simulation {
                 plan.has(Extra.SHARE_GROUP),
                 plan.segmentBytes());
         transport = plan.has(Extra.BUCKET_TRANSPORT) ? Optional.of(new TransportWorkload(cluster)) : Optional.empty();
+        rackReaders =
+                plan.has(Extra.RACK_READERS) ? Optional.of(new RackReaderWorkload(cluster, records)) : Optional.empty();
         logs = new LogChecker(
                 cluster, WorkloadTopics.PLAIN, plan.partitions(), records, (broker, batches, position) -> {});
         RecordChecker retained = new RecordChecker(violations);
@@ -165,6 +168,7 @@ final class Simulation {
         configureRepair();
         createTopics();
         startClients();
+        rackReaders.ifPresent(workload -> workload.start(transactions));
         shares.ifPresent(this::startShareGroup);
         retention.ifPresent(RetentionWorkload::start);
         tiered.ifPresent(TieredWorkload::startRestorePoints);
@@ -185,7 +189,14 @@ final class Simulation {
         transactions.checkTransactions();
         shares.ifPresent(ShareWorkload::checkComplete);
         violations.check();
+        rackReaders.ifPresent(this::checkDelivery);
         tiered.ifPresent(this::finish);
+    }
+
+    private void checkDelivery(RackReaderWorkload workload) {
+        workload.checkDelivery(this, transactions);
+        shares.ifPresent(queue -> workload.checkDelivery(this, queue));
+        workload.checkDelivery(this, consumers.getFirst());
     }
 
     private void injectRandomFaults() {

@@ -33,6 +33,7 @@ record SimulationPlan(
     static final long FIRST_REDRIVE_SEED = 2_000_000;
     static final long FIRST_SINGLE_REPLICA_SEED = -2_000_000;
     static final long FIRST_TRANSPORT_SEED = -4_000_000;
+    static final long FIRST_RACK_READER_SEED = -6_000_000;
 
     /** The parts that only some runs have. */
     enum Extra {
@@ -49,7 +50,10 @@ record SimulationPlan(
         SINGLE_REPLICA,
 
         /** The brokers are in three racks, and the topics of clients replicate through a bucket. */
-        BUCKET_TRANSPORT
+        BUCKET_TRANSPORT,
+
+        /** The brokers are in three racks, and consumers read in each of them. */
+        RACK_READERS
     }
 
     static SimulationPlan random(Random random, Set<Extra> extras) {
@@ -70,8 +74,16 @@ record SimulationPlan(
     }
 
     static Set<Extra> extrasOf(long seed, PlantedBug bug) {
+        if (bug.needsRackReaders()) {
+            return Set.of(Extra.RACK_READERS);
+        }
         if (bug != PlantedBug.NONE) {
             return bug.needsShareGroup() ? Set.of(Extra.SHARE_GROUP) : Set.of();
+        }
+        if (seed < FIRST_TRANSPORT_SEED) {
+            Extra further = List.of(Extra.BUCKET_TRANSPORT, Extra.SHARE_GROUP, Extra.RACK_READERS)
+                    .get(Math.floorMod(seed, 3));
+            return EnumSet.of(Extra.RACK_READERS, further);
         }
         if (seed < FIRST_SINGLE_REPLICA_SEED) {
             Extra further = List.of(Extra.RETENTION, Extra.DAMAGED_BATCHES, Extra.SHARE_GROUP, Extra.TIERED_STORAGE)
@@ -90,7 +102,7 @@ record SimulationPlan(
             case SHARE_GROUP -> seed < FIRST_SHARE_GROUP_SEED;
             case WAITING_RECORDS -> seed < FIRST_SHARE_GROUP_SEED || seed % 3 == 0;
             case REDRIVES -> seed < FIRST_REDRIVE_SEED;
-            case SINGLE_REPLICA, BUCKET_TRANSPORT -> true;
+            case SINGLE_REPLICA, BUCKET_TRANSPORT, RACK_READERS -> true;
         });
         return extras;
     }

@@ -63,6 +63,14 @@ class SimulationTest {
                 .isTrue();
     }
 
+    @Test
+    @DisabledIfSystemProperty(named = "seed", matches = ".+")
+    @Tag("system")
+    void committedRecordsReachTheReadersInEachRack() {
+        assertInvariants(
+                SimulationPlan.FIRST_RACK_READER_SEED + FIRST % SimulationPlan.FIRST_SHARE_GROUP_SEED, SEEDS / 20);
+    }
+
     private static void assertInvariants(long first, int count) {
         List<Outcome> outcomes = LongStream.range(first, first + count)
                 .parallel()

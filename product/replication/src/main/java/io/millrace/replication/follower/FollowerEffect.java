@@ -9,6 +9,9 @@ sealed interface FollowerEffect {
     /** Takes time, and is answered with {@link FollowerEvent.Succeeded} or {@link FollowerEvent.Failed}. */
     sealed interface Operation extends FollowerEffect {}
 
+    /** Does not depend on the records of a response. Overtaken fetches and checks of the contact have no other effects. */
+    sealed interface Notice extends FollowerEffect {}
+
     // ---- fetches
 
     /** The next fetch has the present position of the log. */
@@ -19,6 +22,9 @@ sealed interface FollowerEffect {
 
     /** The leader has more records, so the next fetch does not wait until the last ones are durable. */
     record FetchBeforeFlush() implements FollowerEffect {}
+
+    /** The next fetch starts another session, whose first response contains all partitions. */
+    record RenewSession() implements Notice {}
 
     /** Leaves the partition out of fetches until {@link FetchNow}. */
     record Pause() implements FollowerEffect {}
@@ -43,7 +49,10 @@ sealed interface FollowerEffect {
     /** These are all committed records of the leader, which has found no divergence in this log. */
     record NoteCommitted(long startOffset, long endOffset) implements FollowerEffect {}
 
-    record FollowHighWatermark(long offset) implements FollowerEffect {}
+    record FollowHighWatermark(long offset) implements Notice {}
+
+    /** Tells the partition whether the leader still serves this replica. */
+    record NoteContact(boolean hasContact) implements Notice {}
 
     // ---- the log
 

@@ -12,6 +12,16 @@ sealed interface FollowerEvent {
 
     record Responded(PartitionData response, Replica replica) implements FollowerEvent {}
 
+    /** The leader has answered a fetch of this leader epoch after a later one was sent. It counts the response as received. */
+    record Overtaken(PartitionData response) implements FollowerEvent {}
+
+    /**
+     * Comes at each {@link ReplicationConfig#contactCheckMs}, except while the leader responds and serves all partitions.
+     *
+     * @param hasResponded whether the leader has answered any fetch since the last check. A response leaves out idle partitions
+     */
+    record ContactChecked(boolean hasResponded) implements FollowerEvent {}
+
     /** Answers {@link FollowerEffect.CheckAge}. */
     record AgeChecked(Responded responded, ByteBuffer batches, boolean isOld) implements FollowerEvent {}
 

@@ -37,6 +37,11 @@ public final class FollowerFetchSession {
     /** The leader has no room for a session: each request contains all partitions. */
     private boolean sessionRefused;
 
+    /** Whether the request that creates the session has no response yet. Until then the id is that of the former session. */
+    private boolean awaitsSession;
+
+    private boolean needsRenewal;
+
     public FollowerFetchSession(FetchLimits limits) {
         this.limits = limits;
     }
@@ -76,11 +81,16 @@ public final class FollowerFetchSession {
      * incremental.
      */
     boolean isStarting() {
-        return !sessionRefused && (epoch == INITIAL_EPOCH || sessionId == NO_SESSION);
+        return !sessionRefused && (epoch == INITIAL_EPOCH || awaitsSession);
     }
 
     /** Builds the next request, without the replica state. Its positions count as reported. */
     public FetchRequestData nextRequest() {
+        if (needsRenewal) {
+            needsRenewal = false;
+            restart();
+        }
+        awaitsSession = epoch == INITIAL_EPOCH;
         FetchRequestData request = new FetchRequestData()
                 .setMaxWaitMs(isStarting() ? 0 : limits.waitMaxMs())
                 .setMinBytes(limits.minBytes())
@@ -145,12 +155,21 @@ public final class FollowerFetchSession {
             restart();
             return false;
         }
+        awaitsSession = false;
         sessionId = response.sessionId();
         sessionRefused = sessionId == NO_SESSION;
         if (sessionRefused) {
             epoch = INITIAL_EPOCH;
         }
         return true;
+    }
+
+    /**
+     * Makes sure that a later response contains all partitions. This is no {@linkplain #hasChanges change}, and must not cause a fetch that
+     * overtakes: the overtaken response could ask for the next renewal, and the follower would never use a response.
+     */
+    void renew() {
+        needsRenewal |= !sessionRefused && !isStarting();
     }
 
     /**

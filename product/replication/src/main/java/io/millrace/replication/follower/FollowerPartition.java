@@ -11,8 +11,11 @@ import io.millrace.replication.follower.FollowerEffect.FetchNow;
 import io.millrace.replication.follower.FollowerEffect.FollowHighWatermark;
 import io.millrace.replication.follower.FollowerEffect.Keep;
 import io.millrace.replication.follower.FollowerEffect.NoteCommitted;
+import io.millrace.replication.follower.FollowerEffect.NoteContact;
+import io.millrace.replication.follower.FollowerEffect.Notice;
 import io.millrace.replication.follower.FollowerEffect.Operation;
 import io.millrace.replication.follower.FollowerEffect.Pause;
+import io.millrace.replication.follower.FollowerEffect.RenewSession;
 import io.millrace.replication.follower.FollowerEffect.ReportPosition;
 import io.millrace.replication.follower.FollowerEffect.Restart;
 import io.millrace.replication.follower.FollowerEffect.RetryLater;
@@ -22,7 +25,9 @@ import io.millrace.replication.follower.FollowerEffect.StartCopy;
 import io.millrace.replication.follower.FollowerEffect.Truncate;
 import io.millrace.replication.follower.FollowerEffect.WaitForSpace;
 import io.millrace.replication.follower.FollowerEvent.AgeChecked;
+import io.millrace.replication.follower.FollowerEvent.ContactChecked;
 import io.millrace.replication.follower.FollowerEvent.Failed;
+import io.millrace.replication.follower.FollowerEvent.Overtaken;
 import io.millrace.replication.follower.FollowerEvent.Replica;
 import io.millrace.replication.follower.FollowerEvent.Requested;
 import io.millrace.replication.follower.FollowerEvent.Responded;
@@ -58,6 +63,9 @@ final class FollowerPartition {
     private final FollowerStateMachine machine;
     private volatile boolean hasAppended;
 
+    /** The number of its fetcher's last fetch before this leader epoch. Guarded by the fetcher. */
+    long lastEarlierFetch;
+
     /** Fetches partitions on their request. Safe for any thread. */
     interface Fetcher {
         /** The next fetch includes the partition, with its present position. */
@@ -68,6 +76,9 @@ final class FollowerPartition {
          * one.
          */
         void fetch(FollowerPartition partition);
+
+        /** Lets the next fetch start another session, so that the leader responds for all partitions. Causes no fetch. */
+        void renewSession();
 
         /** Leaves the partition out of fetches until {@link #fetch} is called for it. */
         void pause(FollowerPartition partition);
@@ -173,6 +184,17 @@ final class FollowerPartition {
         handle(new Responded(response, replica), appends);
     }
 
+    void handleOvertaken(PartitionData response) {
+        handle(new Overtaken(response));
+    }
+
+    /** Returns whether the partition needs no further check while the leader responds and the partition is not paused. */
+    boolean checkContact(boolean hasResponded) {
+        boolean wasAccepted = isAccepted();
+        handle(new ContactChecked(hasResponded));
+        return wasAccepted;
+    }
+
     /** @param appends of the response from which the event follows */
     void handle(FollowerEvent event, FetchResponseAppends appends) {
         List<FollowerEffect> effects = step(event);
@@ -185,10 +207,23 @@ final class FollowerPartition {
         return machine.step(event);
     }
 
+    /** For an event that causes no appends. */
+    private void handle(FollowerEvent event) {
+        step(event).forEach(effect -> execute((Notice) effect));
+    }
+
+    private void execute(Notice notice) {
+        switch (notice) {
+            case FollowHighWatermark(long offset) -> partition.followHighWatermark(leaderEpoch, offset);
+            case NoteContact(boolean hasContact) -> partition.noteContact(leaderEpoch, hasContact);
+            case RenewSession _ -> fetcher.renewSession();
+        }
+    }
+
     private void execute(FollowerEffect effect, FetchResponseAppends appends) {
         switch (effect) {
             case ReportPosition _ -> fetcher.positionChanged(this);
-            case FollowHighWatermark(long offset) -> partition.followHighWatermark(leaderEpoch, offset);
+            case Notice notice -> execute(notice);
             case NoteCommitted(long start, long end) -> partition.leaderHasCommitted(leaderEpoch, start, end);
             case Append append -> {
                 hasAppended = true;

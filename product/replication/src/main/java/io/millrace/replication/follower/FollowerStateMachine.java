@@ -10,8 +10,10 @@ import io.millrace.replication.follower.FollowerEffect.FetchNow;
 import io.millrace.replication.follower.FollowerEffect.FollowHighWatermark;
 import io.millrace.replication.follower.FollowerEffect.Keep;
 import io.millrace.replication.follower.FollowerEffect.NoteCommitted;
+import io.millrace.replication.follower.FollowerEffect.NoteContact;
 import io.millrace.replication.follower.FollowerEffect.Operation;
 import io.millrace.replication.follower.FollowerEffect.Pause;
+import io.millrace.replication.follower.FollowerEffect.RenewSession;
 import io.millrace.replication.follower.FollowerEffect.ReportPosition;
 import io.millrace.replication.follower.FollowerEffect.Restart;
 import io.millrace.replication.follower.FollowerEffect.RetryLater;
@@ -24,7 +26,9 @@ import io.millrace.replication.follower.FollowerEvent.AgeChecked;
 import io.millrace.replication.follower.FollowerEvent.AppendDurable;
 import io.millrace.replication.follower.FollowerEvent.AppendFailed;
 import io.millrace.replication.follower.FollowerEvent.AppendWritten;
+import io.millrace.replication.follower.FollowerEvent.ContactChecked;
 import io.millrace.replication.follower.FollowerEvent.Failed;
+import io.millrace.replication.follower.FollowerEvent.Overtaken;
 import io.millrace.replication.follower.FollowerEvent.Requested;
 import io.millrace.replication.follower.FollowerEvent.Responded;
 import io.millrace.replication.follower.FollowerEvent.Succeeded;
@@ -51,11 +55,18 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  *   <li>Only a response that continues the log is used.
  *   <li>Committed records that the leader lacks are copied aside before they are removed.
  *   <li>A batch whose header does not fit the log is stored only after the leader has checked it.
+ *   <li>The leader sends each high watermark once, so that of an overtaken fetch counts, too.
  * </ul>
  */
 final class FollowerStateMachine {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
     private static final long NONE = -1;
+
+    /** The contact is lost at this many checks in a row without it. A count, unlike a time, ignores a pause of this broker. */
+    private static final int MISSED_CHECKS_MAX = 5;
+
+    /** By this check, a leader that responds should have served the partition. */
+    private static final int MISSED_CHECKS_BEFORE_RENEWAL = 2;
 
     private final int leaderEpoch;
 
@@ -76,6 +87,7 @@ final class FollowerStateMachine {
     private boolean copiesAll;
 
     private int failures;
+    private int missedChecks;
 
     /** Those of the present event. */
     private List<FollowerEffect> effects = List.of();
@@ -91,6 +103,8 @@ final class FollowerStateMachine {
         switch (event) {
             case Requested requested -> request = requested;
             case Responded responded -> responded(responded);
+            case Overtaken(PartitionData response) -> overtaken(response);
+            case ContactChecked(boolean hasResponded) -> checkContact(hasResponded);
             case ThrottlingEnded _ -> isThrottled = false;
             case AppendWritten written -> written(written);
             case AppendDurable _ -> reportPosition();
@@ -123,8 +137,12 @@ final class FollowerStateMachine {
             return;
         }
         Errors error = Errors.forCode(response.errorCode());
-        isAccepted = error == Errors.NONE && response.divergingEpoch().epoch() < 0;
+        isAccepted = isServed(response);
         if (isAccepted) {
+            if (missedChecks >= MISSED_CHECKS_MAX) {
+                effects.add(new NoteContact(true));
+            }
+            missedChecks = 0;
             accepted(responded);
         } else if (error == Errors.NONE) {
             diverged(responded);
@@ -135,6 +153,30 @@ final class FollowerStateMachine {
             skipRemoteIfKnown(responded);
         } else {
             retryLater(error.name());
+        }
+    }
+
+    private static boolean isServed(PartitionData response) {
+        return response.errorCode() == Errors.NONE.code()
+                && response.divergingEpoch().epoch() < 0;
+    }
+
+    /** The leader repeats records, errors and a divergence by itself. A high watermark holds only for a log that is known to match. */
+    private void overtaken(PartitionData response) {
+        if (isServed(response)) {
+            effects.add(isAccepted ? new FollowHighWatermark(response.highWatermark()) : new RenewSession());
+        }
+    }
+
+    private void checkContact(boolean hasResponded) {
+        if (hasResponded && isAccepted) {
+            missedChecks = 0;
+            effects.add(new NoteContact(true));
+        } else if (++missedChecks >= MISSED_CHECKS_MAX) {
+            effects.add(new NoteContact(false));
+        } else if (hasResponded && missedChecks == MISSED_CHECKS_BEFORE_RENEWAL) {
+            // A session leaves out an idle partition whose offsets it has sent before, even in an earlier leader epoch.
+            effects.add(new RenewSession());
         }
     }
 

@@ -10,6 +10,7 @@ import io.millrace.system.Backoff;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Positions that changed meanwhile are reported after {@link LeaderEndpoints#overtakeNanos}, with a fetch that overtakes what is still in
  * progress. It leaves out the partitions whose records are not written yet. If the leader holds the last fetch back
- * because it has no records, the response to that fetch is ignored.
+ * because it has no records, only the high watermarks of the response to that fetch are used.
  *
  * <p>Has no thread of its own: runs on those that complete fetches, appends and timers. Holds no lock while it calls
  * others.
@@ -55,7 +57,7 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
 
     /** The partitions of the last response, and those of earlier ones whose records may not be written yet. Linked, because a walk over a hash table takes as long as when it had all partitions. */
     private final Set<FollowerPartition> received = new LinkedHashSet<>();
-    /** Number of the latest fetch. Responses to earlier ones are ignored. */
+    /** Number of the latest fetch. The earlier ones are overtaken. */
     private long latestFetch;
 
     private boolean fetching;
@@ -68,6 +70,16 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
     /** According to the last response. */
     private volatile long tolerableCopyRate = Long.MAX_VALUE;
 
+    /** Whether a response has arrived since the last check of the contact. */
+    private boolean hasResponded;
+
+    /** Whether the last check found no response. */
+    private volatile boolean wasSilent;
+
+    /** Whether the next check has to visit the partitions even if the leader has responded. */
+    private boolean mayLackContact;
+
+    private boolean checksContact;
     private boolean retryScheduled;
     private boolean backingOff;
     private int failures;
@@ -93,9 +105,17 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
     /** Fetches this partition as soon as its log is open. */
     void follow(Partition partition, int leaderEpoch) {
         FollowerPartition follower = new FollowerPartition(partition, leaderEpoch, this, keeper, environment.nowMs());
+        boolean isFirst;
         synchronized (this) {
+            follower.lastEarlierFetch = latestFetch;
             partitions.put(follower.id(), follower);
             session.remove(follower.id());
+            mayLackContact = true;
+            isFirst = !checksContact;
+            checksContact = true;
+        }
+        if (isFirst) {
+            schedule(config.contactCheckMs(), this::checkContact);
         }
         start(follower);
     }
@@ -158,7 +178,53 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
         }
     }
 
+    // ---- the contact with the leader
+
+    /** Visits no partition while the leader responds and has served all of them. */
+    private void checkContact() {
+        boolean responded;
+        List<FollowerPartition> checked;
+        synchronized (this) {
+            checksContact = !partitions.isEmpty();
+            if (!checksContact) {
+                return;
+            }
+            responded = hasResponded;
+            hasResponded = false;
+            wasSilent = !responded;
+            checked = mayLackContact || !responded ? List.copyOf(partitions.values()) : List.of();
+            mayLackContact = !responded;
+        }
+        schedule(config.contactCheckMs(), this::checkContact);
+        checkContact(checked, responded);
+    }
+
+    private void checkContact(List<FollowerPartition> checked, boolean responded) {
+        boolean areAllServed = true;
+        for (FollowerPartition partition : checked) {
+            areAllServed &= partition.checkContact(responded);
+        }
+        synchronized (this) {
+            mayLackContact |= !areAllServed;
+        }
+    }
+
+    /** The leader sends consumers here again at once, so the partitions do not wait for the next check. */
+    private void silenceEnded() {
+        List<FollowerPartition> all;
+        synchronized (this) {
+            wasSilent = false;
+            all = List.copyOf(partitions.values());
+        }
+        checkContact(all, true);
+    }
+
     // ---- called by partitions
+
+    @Override
+    public synchronized void renewSession() {
+        session.renew();
+    }
 
     @Override
     public synchronized void positionChanged(FollowerPartition partition) {
@@ -177,6 +243,7 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
     public synchronized void pause(FollowerPartition partition) {
         if (isCurrent(partition)) {
             session.remove(partition.id());
+            mayLackContact = true;
         }
     }
 
@@ -342,7 +409,11 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
     private void fetchFailed(long fetch, String cause) {
         long backoffMs;
         synchronized (this) {
-            if (fetch != latestFetch || closed) {
+            if (closed) {
+                return;
+            }
+            if (fetch != latestFetch) {
+                session.renew(); // the leader may have sent high watermarks that are lost
                 return;
             }
             fetching = false;
@@ -362,7 +433,11 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
     private void handleResponse(long fetch, FetchedRecords fetched) {
         FetchResponseAppends newAppends = new FetchResponseAppends(fetched, this::appendsReady);
         if (!accept(fetch, fetched, newAppends)) {
-            fetched.release();
+            try {
+                handleOvertaken(fetch, fetched.response());
+            } finally {
+                fetched.release();
+            }
             return;
         }
         for (FetchableTopicResponse topic : fetched.response().responses()) {
@@ -373,8 +448,29 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
                 }
             }
         }
+        if (wasSilent) {
+            silenceEnded();
+        }
         newAppends.allAdded();
         fetchIfReady();
+    }
+
+    /** Usually the leader has noticed the later fetch, and responds with an error and no partitions. */
+    private void handleOvertaken(long fetch, FetchResponseData overtaken) {
+        for (FetchableTopicResponse topic : overtaken.responses()) {
+            for (PartitionData data : topic.partitions()) {
+                FollowerPartition partition = followedAt(fetch, new ReplicaId(topic.topicId(), data.partitionIndex()));
+                if (partition != null) {
+                    partition.handleOvertaken(data);
+                }
+            }
+        }
+    }
+
+    /** Null if the partition has got another leader epoch or fetcher since that fetch was sent. */
+    private synchronized @Nullable FollowerPartition followedAt(long fetch, ReplicaId id) {
+        FollowerPartition partition = partitions.get(id);
+        return partition != null && partition.lastEarlierFetch < fetch ? partition : null;
     }
 
     /** Returns false if the response is outdated or has an error. */
@@ -386,6 +482,7 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
             if (session.handleResponse(fetched.response())) {
                 fetching = false;
                 failures = 0;
+                hasResponded = true;
                 appends = newAppends;
                 received.removeIf(partition -> !partition.isWriting());
                 long nowNanos = environment.nanoTime().getAsLong();

@@ -9,6 +9,7 @@ package io.millrace.replication.follower;
  * @param backoffMs replica.fetch.backoff.ms
  * @param selector replica.selector.class (KIP-392)
  * @param comparisonTimeoutMs replica.comparison.timeout.ms
+ * @param sessionTimeoutMs broker.session.timeout.ms
  */
 public record ReplicationConfig(
         long lagTimeMaxMs,
@@ -16,9 +17,10 @@ public record ReplicationConfig(
         FetchLimits fetch,
         long backoffMs,
         Selector selector,
-        long comparisonTimeoutMs) {
+        long comparisonTimeoutMs,
+        long sessionTimeoutMs) {
     public static final ReplicationConfig DEFAULTS = new ReplicationConfig(
-            30_000, 1, new FetchLimits(500, 1, 1 << 20, 10 << 20), 1_000, Selector.DEFAULT, 30_000);
+            30_000, 1, new FetchLimits(500, 1, 1 << 20, 10 << 20), 1_000, Selector.DEFAULT, 30_000, 9_000);
 
     /** Where a consumer reads that names its rack. */
     public enum Selector {
@@ -30,7 +32,22 @@ public record ReplicationConfig(
 
     public ReplicationConfig withPartitionMaxBytes(int bytes) {
         var limits = new FetchLimits(fetch.waitMaxMs, fetch.minBytes, bytes, fetch.responseMaxBytes);
-        return new ReplicationConfig(lagTimeMaxMs, fetchers, limits, backoffMs, selector, comparisonTimeoutMs);
+        return new ReplicationConfig(
+                lagTimeMaxMs, fetchers, limits, backoffMs, selector, comparisonTimeoutMs, sessionTimeoutMs);
+    }
+
+    /**
+     * The interval at which a follower checks that its leader responds. After five checks without a response, it sends its consumers to
+     * the leader. That is longer than a fetch waits, and longer than the controller takes to replace a dead leader: KafkaJS would wait
+     * for the dead broker for five minutes.
+     */
+    long contactCheckMs() {
+        return Math.max(1, Math.max(sessionTimeoutMs / 3, fetch.waitMaxMs / 2));
+    }
+
+    /** A leader sends no consumers to a follower that has not fetched for this long. That follower is about to send them back. */
+    public long followerSilenceMaxMs() {
+        return 3 * contactCheckMs();
     }
 
     /**

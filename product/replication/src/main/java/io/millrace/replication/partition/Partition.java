@@ -16,6 +16,7 @@ import io.millrace.replication.partition.PartitionEvent.AppendsPaused;
 import io.millrace.replication.partition.PartitionEvent.AppendsResumed;
 import io.millrace.replication.partition.PartitionEvent.ComparisonChecked;
 import io.millrace.replication.partition.PartitionEvent.ComparisonForced;
+import io.millrace.replication.partition.PartitionEvent.ContactNoted;
 import io.millrace.replication.partition.PartitionEvent.CopyStarted;
 import io.millrace.replication.partition.PartitionEvent.FollowerFetched;
 import io.millrace.replication.partition.PartitionEvent.FollowerReported;
@@ -219,7 +220,7 @@ public final class Partition {
         return logs.isOffline(id) ? Errors.KAFKA_STORAGE_ERROR : shell.status().checkLeader(currentLeaderEpoch);
     }
 
-    /** Like {@link #check}, for requests that a follower may serve, too (KIP-392). */
+    /** Like {@link #check}, for requests that a follower may serve, too (KIP-392), if it is in sync and has contact with its leader. */
     public Errors checkReplica(int currentLeaderEpoch) {
         return logs.isOffline(id) ? Errors.KAFKA_STORAGE_ERROR : shell.status().checkReplica(currentLeaderEpoch);
     }
@@ -543,6 +544,11 @@ public final class Partition {
     /** Notes the range of all committed records, from a leader that has found no divergence in this log. */
     public void leaderHasCommitted(int leaderEpoch, long startOffset, long endOffset) {
         shell.handle(new LeaderCommitted(leaderEpoch, new PartitionRole.CommittedRange(startOffset, endOffset)));
+    }
+
+    /** Notes whether the leader of this epoch still serves this follower. */
+    public void noteContact(int leaderEpoch, boolean hasContact) {
+        shell.handle(new ContactNoted(leaderEpoch, hasContact));
     }
 
     /** Notes that the log is empty, and gets the leader's records from their start. */

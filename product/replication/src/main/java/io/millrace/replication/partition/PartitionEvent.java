@@ -120,6 +120,9 @@ sealed interface PartitionEvent {
     /** The leader has found no divergence in this log, and knows all committed records. */
     record LeaderCommitted(int leaderEpoch, CommittedRange range) implements PartitionEvent {}
 
+    /** The leader has not served this follower for some time, or does so again. */
+    record ContactNoted(int leaderEpoch, boolean hasContact) implements PartitionEvent {}
+
     /** The log is empty, and gets the leader's records from their start. */
     record CopyStarted() implements PartitionEvent {}
 }

@@ -33,6 +33,7 @@ import io.millrace.replication.partition.PartitionEvent.AppendsPaused;
 import io.millrace.replication.partition.PartitionEvent.AppendsResumed;
 import io.millrace.replication.partition.PartitionEvent.ComparisonChecked;
 import io.millrace.replication.partition.PartitionEvent.ComparisonForced;
+import io.millrace.replication.partition.PartitionEvent.ContactNoted;
 import io.millrace.replication.partition.PartitionEvent.CopyStarted;
 import io.millrace.replication.partition.PartitionEvent.FollowerFetched;
 import io.millrace.replication.partition.PartitionEvent.FollowerReported;
@@ -87,6 +88,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A truncation can outlast the role in which it began. Until it ends, appends are queued, nothing is committed, and no
  *       follower's position is accepted: each of them could count on records that the log is about to lose.
  *   <li>The high watermark falls only with a truncation.
+ *   <li>A follower serves consumers only while it is in sync and has contact with its leader. Otherwise it could hide committed records.
  * </ul>
  */
 final class PartitionStateMachine {
@@ -104,6 +106,9 @@ final class PartitionStateMachine {
     private @Nullable LogView log;
 
     private int truncations;
+
+    /** Whether this follower has lost contact with the leader of the present epoch. */
+    private boolean hasLostLeader;
 
     /** The log start offset when the running truncation began. No record before it can be lost. */
     private long startBeforeTruncation;
@@ -136,6 +141,7 @@ final class PartitionStateMachine {
             case FollowerFetched(FollowerFetch fetch, long nowNanos) -> fetched(fetch, nowNanos);
             case LeaderHighWatermark(int leaderEpoch, long offset) -> follow(leaderEpoch, offset);
             case LeaderCommitted(int leaderEpoch, CommittedRange range) -> noteCommitted(leaderEpoch, range);
+            case ContactNoted(int leaderEpoch, boolean hasContact) -> noteContact(leaderEpoch, hasContact);
             case InSyncChecked check -> checkInSync(check);
             case TimeoutsChecked(long nowNanos) -> appends.expire(nowNanos, timeoutError(), effects);
             case InSyncRejected rejection -> inSyncRejected(rejection);
@@ -270,6 +276,7 @@ final class PartitionStateMachine {
         confirmLog(next);
         boolean sameEpoch = next.leaderEpoch() == leaderAndEpoch.leaderEpoch();
         leaderAndEpoch = next;
+        hasLostLeader &= sameEpoch;
         if (role instanceof Stopped) {
             become(role);
         } else if (next.isLeader()) {
@@ -314,14 +321,28 @@ final class PartitionStateMachine {
         if (role instanceof Comparing && !(next instanceof Comparing)) {
             effects.add(new EndWaits());
         }
+        boolean servedAsFollower = status.servesAsFollower();
         role = next;
         status = newStatus();
+        if (servedAsFollower && !status.servesAsFollower()) {
+            effects.add(new AnnounceChange(true));
+        }
     }
 
     private PartitionStatus newStatus() {
         long epochStart = role instanceof Elected elected ? elected.followers().epochStartOffset() : -1;
+        boolean servesAsFollower = role instanceof Follower
+                && leaderAndEpoch.image().hasLeader()
+                && leaderAndEpoch.isInSync()
+                && !hasLostLeader;
         return new PartitionStatus(
-                leaderAndEpoch, role, log != null, confirmation.isConfirmed(), appends.isPaused(), epochStart);
+                leaderAndEpoch,
+                role,
+                log != null,
+                confirmation.isConfirmed(),
+                appends.isPaused(),
+                epochStart,
+                servesAsFollower);
     }
 
     /** Confirms the log if the change from the present state of the partition to the next one proves that it is complete. */
@@ -482,6 +503,13 @@ final class PartitionStateMachine {
     private void noteCommitted(int leaderEpoch, CommittedRange range) {
         if (!confirmation.isConfirmed() && isFollowing(leaderEpoch)) {
             become(new Follower(range));
+        }
+    }
+
+    private void noteContact(int leaderEpoch, boolean hasContact) {
+        if (isFollowing(leaderEpoch)) {
+            hasLostLeader = !hasContact;
+            become(role);
         }
     }
 

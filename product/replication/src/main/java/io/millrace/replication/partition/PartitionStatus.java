@@ -8,6 +8,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param logConfirmed see {@link LogConfirmation}
  * @param epochStartOffset as leader: the log end offset at the start of the leader epoch. An earlier leader may have committed
  *     records up to it
+ * @param servesAsFollower whether this broker follows, and consumers may read here
  */
 record PartitionStatus(
         LeaderAndEpoch leaderAndEpoch,
@@ -15,7 +16,8 @@ record PartitionStatus(
         boolean logOpen,
         boolean logConfirmed,
         boolean appendsPaused,
-        long epochStartOffset) {
+        long epochStartOffset,
+        boolean servesAsFollower) {
 
     /** NONE, or the error of all requests. */
     Errors stopped() {
@@ -37,10 +39,8 @@ record PartitionStatus(
         return error != Errors.NONE || serves ? error : Errors.NOT_LEADER_OR_FOLLOWER;
     }
 
-    /** A follower whose log may be short serves no consumers. Its end would make them reset their offsets. */
+    /** See {@link Partition#checkReplica}. */
     Errors checkReplica(int currentLeaderEpoch) {
-        return role instanceof PartitionRole.Follower && (logConfirmed || leaderAndEpoch.isInSync())
-                ? leaderAndEpoch.checkEpoch(currentLeaderEpoch)
-                : checkLeader(currentLeaderEpoch);
+        return servesAsFollower ? leaderAndEpoch.checkEpoch(currentLeaderEpoch) : checkLeader(currentLeaderEpoch);
     }
 }

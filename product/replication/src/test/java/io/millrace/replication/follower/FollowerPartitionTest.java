@@ -287,6 +287,11 @@ class FollowerPartitionTest implements FollowerPartition.Fetcher {
     }
 
     @Override
+    public void renewSession() {
+        throw new AssertionError("no fetch is overtaken");
+    }
+
+    @Override
     public void waitForSpace(FollowerPartition partition) {
         calls.add("waitForSpace");
     }

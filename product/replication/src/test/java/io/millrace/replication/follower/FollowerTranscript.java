@@ -11,8 +11,10 @@ import io.millrace.replication.follower.FollowerEffect.FetchNow;
 import io.millrace.replication.follower.FollowerEffect.FollowHighWatermark;
 import io.millrace.replication.follower.FollowerEffect.Keep;
 import io.millrace.replication.follower.FollowerEffect.NoteCommitted;
+import io.millrace.replication.follower.FollowerEffect.NoteContact;
 import io.millrace.replication.follower.FollowerEffect.Operation;
 import io.millrace.replication.follower.FollowerEffect.Pause;
+import io.millrace.replication.follower.FollowerEffect.RenewSession;
 import io.millrace.replication.follower.FollowerEffect.ReportPosition;
 import io.millrace.replication.follower.FollowerEffect.Restart;
 import io.millrace.replication.follower.FollowerEffect.RetryLater;
@@ -25,7 +27,9 @@ import io.millrace.replication.follower.FollowerEvent.AgeChecked;
 import io.millrace.replication.follower.FollowerEvent.AppendDurable;
 import io.millrace.replication.follower.FollowerEvent.AppendFailed;
 import io.millrace.replication.follower.FollowerEvent.AppendWritten;
+import io.millrace.replication.follower.FollowerEvent.ContactChecked;
 import io.millrace.replication.follower.FollowerEvent.Failed;
+import io.millrace.replication.follower.FollowerEvent.Overtaken;
 import io.millrace.replication.follower.FollowerEvent.Replica;
 import io.millrace.replication.follower.FollowerEvent.Requested;
 import io.millrace.replication.follower.FollowerEvent.Responded;
@@ -165,6 +169,15 @@ final class FollowerTranscript {
                     hasQuota = line.flag("quota", hasQuota);
                 }
                 case "fetch" -> fetch(line);
+                case "overtaken" ->
+                    step(new Overtaken(
+                            respond(line, log.end().offset(), log.latestEpoch().orElse(-1))));
+                case "check" -> {
+                    var check = new ContactChecked(!line.flag("silent", false));
+                    for (int left = line.number("times", 1); left > 0; left--) {
+                        step(check);
+                    }
+                }
                 case "write" -> write(unwritten.remove());
                 case "flush" -> step(new AppendDurable());
                 case "reject" -> {
@@ -255,6 +268,8 @@ final class FollowerTranscript {
             case ReportPosition _ -> "report the position";
             case FetchNow _ -> "fetch now";
             case FetchBeforeFlush _ -> "fetch before the flush";
+            case RenewSession _ -> "renew the session";
+            case NoteContact(boolean hasContact) -> hasContact ? "has contact" : "has lost contact";
             case Pause _ -> "pause";
             case RetryLater(String cause, int earlier) -> "retry later, failure " + (earlier + 1) + ": " + cause;
             case WaitForSpace _ -> "wait for space";

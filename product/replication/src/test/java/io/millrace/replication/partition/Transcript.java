@@ -34,6 +34,7 @@ import io.millrace.replication.partition.PartitionEvent.AppendsPaused;
 import io.millrace.replication.partition.PartitionEvent.AppendsResumed;
 import io.millrace.replication.partition.PartitionEvent.ComparisonChecked;
 import io.millrace.replication.partition.PartitionEvent.ComparisonForced;
+import io.millrace.replication.partition.PartitionEvent.ContactNoted;
 import io.millrace.replication.partition.PartitionEvent.CopyStarted;
 import io.millrace.replication.partition.PartitionEvent.FollowerFetched;
 import io.millrace.replication.partition.PartitionEvent.FollowerReported;
@@ -219,6 +220,7 @@ final class Transcript {
             case "queue-written" -> step(new QueueWritten());
             case "fetch" -> fetch(line);
             case "leader" -> leaderResponds(line);
+            case "contact" -> step(new ContactNoted(line.number("epoch", epoch), !line.flag("lost", false)));
             case "wait" -> waitSeconds(line.number());
             case "idle" -> idleSeconds(line.number());
             case "controller-rejects" -> controllerRejects(line);

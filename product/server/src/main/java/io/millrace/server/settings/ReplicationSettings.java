@@ -33,7 +33,8 @@ public final class ReplicationSettings {
                         Math.min(POOLED_BYTES_MAX, values.intValue(BrokerReplicationKeys.FETCH_RESPONSE_MAX_BYTES))),
                 values.intValue(BrokerReplicationKeys.FETCH_BACKOFF_MS),
                 selector,
-                values.longValue(BrokerReplicationKeys.COMPARISON_TIMEOUT_MS));
+                values.longValue(BrokerReplicationKeys.COMPARISON_TIMEOUT_MS),
+                values.intValue(BrokerConfigs.BROKER_SESSION_TIMEOUT_MS));
     }
 
     /** How long to wait for a response of another broker. */

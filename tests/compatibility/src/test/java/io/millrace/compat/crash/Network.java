@@ -90,7 +90,7 @@ public final class Network implements AutoCloseable {
     }
 
     /** Drops all packets from one host to the other. */
-    void disconnect(int from, int to) {
+    public void disconnect(int from, int to) {
         setNeighbour(from, to, UNUSED_MAC);
     }
 

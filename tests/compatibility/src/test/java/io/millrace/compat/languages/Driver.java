@@ -60,6 +60,12 @@ record Driver(List<String> command, Path directory, String bootstrap) {
         return new Member(fork(List.of(operation)).start());
     }
 
+    /** Starts a {@link #member} that names its rack. Only confluent and kafkajs can. */
+    Member memberInRack(String rack, String group, String topic, Duration session) {
+        var operation = op("member", "group", group, "topic", topic, "session", session.toMillis(), "rack", rack);
+        return new Member(fork(List.of(operation)).start());
+    }
+
     /** Starts a producer and a group member in one process. The group has the name of the topic. */
     Member load(String topic, int partitions, Duration session, Login login) {
         var operation = op("load", "topic", topic, "partitions", partitions, "session", session.toMillis());

@@ -54,6 +54,9 @@ public enum Invariant {
     /** A released record does not return before the end of its back-off. */
     RETRIES_WAIT,
 
+    /** While a leader serves, each committed record reaches each reader within seconds, even if no record follows or a follower is cut off. */
+    COMMITTED_RECORDS_REACH_READERS,
+
     /** After all faults are repaired, all replicas get in sync, and all records are written and read, within a bounded time. */
     CLUSTER_RECOVERS
 }

@@ -8,6 +8,7 @@ import io.millrace.simulation.check.RecordChecker;
 import io.millrace.simulation.check.RecordChecker.DeletedRecords;
 import io.millrace.simulation.check.SimulatedRecords;
 import io.millrace.simulation.check.SimulatedRecords.ReadRecord;
+import io.millrace.simulation.cluster.PlantedBug;
 import io.millrace.simulation.runtime.Timeline;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -27,13 +28,20 @@ import org.jspecify.annotations.Nullable;
 public final class PartitionConsumer {
     private static final short VERSION = 12;
     private static final int NO_SESSION = -1;
+    private static final int LEADER = -1;
     private static final long REREAD_PAUSE_NANOS = 500 * Timeline.MILLIS;
+    private static final long REDIRECT_PAUSE_NANOS = 20 * Timeline.MILLIS;
 
     private final Client client;
     private final int partition;
     private final RecordChecker checker;
     private final @Nullable CommittedValues committedValues;
     private final Optional<ConsumerSession> session;
+    private String rack = "";
+
+    /** The broker that a response has named for reading. Unlike in real clients, it does not expire. */
+    private int preferredReplica = LEADER;
+
     private boolean rereads;
     private long offset;
     private int lastEpoch = -1;
@@ -50,6 +58,16 @@ public final class PartitionConsumer {
         this.checker = checker;
         this.committedValues = committedValues;
         session = client.process().timeline().oneIn(3) ? Optional.empty() : Optional.of(new ConsumerSession());
+    }
+
+    /** Creates a consumer that names its rack, and so may be sent to a follower. */
+    public static PartitionConsumer inRack(
+            String rack, IsolationLevel isolation, Client client, int partition, RecordChecker checker) {
+        CommittedValues values =
+                isolation == IsolationLevel.READ_COMMITTED ? new CommittedValues(checker.violations(), _ -> {}) : null;
+        var consumer = new PartitionConsumer(client, partition, checker, values);
+        consumer.rack = rack;
+        return consumer;
     }
 
     public void start() {
@@ -87,6 +105,7 @@ public final class PartitionConsumer {
                 committedValues == null ? IsolationLevel.READ_UNCOMMITTED : IsolationLevel.READ_COMMITTED;
         FetchRequestData request = new FetchRequestData()
                 .setReplicaId(-1)
+                .setRackId(rack)
                 .setMaxWaitMs(500)
                 .setMinBytes(1)
                 .setMaxBytes(1 << 16)
@@ -103,9 +122,10 @@ public final class PartitionConsumer {
         request.topics().add(topic);
         DeletedRecords deleted = checker.deleted(partition);
         long highWatermark = checker.highWatermark(partition, leader);
-        session.ifPresent(open -> open.prepare(leader.id(), request));
+        int broker = preferredReplica == LEADER ? leader.id() : preferredReplica;
+        session.ifPresent(open -> open.prepare(broker, request));
         client.send(
-                leader.id(),
+                broker,
                 ApiKeys.FETCH,
                 VERSION,
                 request,
@@ -113,6 +133,7 @@ public final class PartitionConsumer {
     }
 
     private void fetchLater() {
+        preferredReplica = LEADER;
         client.process().after(100 * Timeline.MILLIS, () -> client.refreshLeaders(this::fetch));
     }
 
@@ -134,7 +155,12 @@ public final class PartitionConsumer {
             rewind();
             return;
         }
+        boolean isAtFollower = preferredReplica != LEADER && preferredReplica != leader.id();
         if (error == Errors.OFFSET_OUT_OF_RANGE || data.divergingEpoch().endOffset() >= 0) {
+            if (isAtFollower) {
+                fetchLater(); // the leader decides
+                return;
+            }
             checker.violations()
                     .add(
                             Invariant.NO_ACKNOWLEDGED_RECORD_LOST,
@@ -148,8 +174,17 @@ public final class PartitionConsumer {
             fetchLater();
             return;
         }
-        checker.onHighWatermark(partition, leader, highWatermark, data.highWatermark());
-        checker.onLogStartOffset(partition, leader, deleted, data.logStartOffset());
+        if (data.preferredReadReplica() >= 0) {
+            if (!isAtFollower || client.cluster().bug() != PlantedBug.KEEPS_CONSUMERS_AT_STALE_FOLLOWER) {
+                preferredReplica = data.preferredReadReplica();
+            }
+            client.process().after(REDIRECT_PAUSE_NANOS, this::fetch);
+            return;
+        }
+        if (!isAtFollower) {
+            checker.onHighWatermark(partition, leader, highWatermark, data.highWatermark());
+            checker.onLogStartOffset(partition, leader, deleted, data.logStartOffset());
+        }
         read(data);
     }
 

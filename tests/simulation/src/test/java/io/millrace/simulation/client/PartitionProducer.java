@@ -104,6 +104,14 @@ public final class PartitionProducer {
         });
     }
 
+    /** Writes one batch, without idempotence. */
+    public void writeOnce() {
+        client.refreshLeaders(() -> {
+            write();
+            stop();
+        });
+    }
+
     /** Writes no new records. */
     public void stop() {
         stopping = true;

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -74,6 +75,14 @@ public final class ShareWorkload {
             }
         }
         producers.forEach(PartitionProducer::start);
+    }
+
+    /** Writes one more batch of jobs. Returns a test of whether it is committed. */
+    public BooleanSupplier writeOnce(String sender) {
+        int before = records.committed(0).size();
+        new PartitionProducer(client(sender), 0, new PartitionProducer.Settings(false, 1, Timeline.SECONDS), records)
+                .writeOnce();
+        return () -> records.committed(0).size() > before;
     }
 
     public void startRedrives() {

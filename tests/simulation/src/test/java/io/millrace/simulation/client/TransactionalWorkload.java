@@ -8,14 +8,18 @@ import io.millrace.simulation.cluster.Cluster;
 import io.millrace.simulation.cluster.WorkloadTopics;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.kafka.common.IsolationLevel;
 
 /** {@link TransactionalJob}s, the {@code read_committed} consumers of their topic, and the checks of both. */
 public final class TransactionalWorkload {
     private static final int FIRST_JOB_HOST = 400;
     private static final int FIRST_CONSUMER_HOST = 410;
 
+    private final Cluster cluster;
     private final RecordChecker records;
     private final TransactionChecker transactions;
     private final LogChecker logs;
@@ -28,6 +32,7 @@ public final class TransactionalWorkload {
      * @param plainRecords checker of the records outside of transactions, whose actions run when a transaction is committed
      */
     public TransactionalWorkload(Cluster cluster, int jobCount, RecordChecker plainRecords) {
+        this.cluster = cluster;
         records = new RecordChecker(plainRecords.violations());
         transactions = new TransactionChecker(plainRecords.violations());
         logs = new LogChecker(
@@ -59,6 +64,27 @@ public final class TransactionalWorkload {
     public void start(Consumer<PartitionConsumer> starter) {
         jobs.forEach(TransactionalJob::start);
         consumers.forEach(starter);
+    }
+
+    /** Starts a consumer of each partition in this rack. */
+    public void readIn(String rack) {
+        for (int i = 0; i < WorkloadTopics.TRANSACTIONAL_PARTITIONS; i++) {
+            String name = "committed" + i + " in " + rack;
+            Client client = new Client(cluster, name, FIRST_CONSUMER_HOST + i, WorkloadTopics.TRANSACTIONAL);
+            consumers.add(PartitionConsumer.inRack(rack, IsolationLevel.READ_COMMITTED, client, i, records));
+            consumers.getLast().start();
+        }
+    }
+
+    /** Starts a job that ends with its first commit. Returns a test of whether it has committed. */
+    public BooleanSupplier commitOnce() {
+        var hasCommitted = new AtomicBoolean();
+        jobs.add(new TransactionalJob(cluster, "job" + jobs.size(), FIRST_JOB_HOST, true, transactions, () -> {
+            hasCommitted.set(true);
+            stop();
+        }));
+        jobs.getLast().start();
+        return hasCommitted::get;
     }
 
     public void startRereading() {

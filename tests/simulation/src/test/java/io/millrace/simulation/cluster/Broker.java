@@ -53,7 +53,7 @@ public final class Broker {
     static final String LISTENER = "PLAINTEXT";
 
     private static final long HEARTBEAT_NANOS = 500 * Timeline.MILLIS;
-    private static final long SESSION_TIMEOUT_NANOS = 3 * Timeline.SECONDS;
+    static final long SESSION_TIMEOUT_NANOS = 3 * Timeline.SECONDS;
     /** Short enough that moves start between two faults. */
     private static final long BALANCE_PERIOD_NANOS = 200 * Timeline.MILLIS;
     /** Makes the small logs large enough for the balancer to care. */
@@ -158,7 +158,7 @@ public final class Broker {
                 new Uuid(cluster.timeline().random().nextLong(), host.id()),
                 0,
                 List.of(new Endpoint(LISTENER, "host" + host.id(), 9092, SecurityProtocol.PLAINTEXT)),
-                cluster.transportBucket().isPresent() ? "rack" + host.id() % 3 : null,
+                cluster.rackOf(host.id()).orElse(null),
                 FeatureLevelRange.KNOWN,
                 List.of(host.directoryId()),
                 BrokerState.FENCED);

@@ -132,8 +132,9 @@ public final class BrokerComponents {
                         1,
                         new FetchLimits(300, 1, 8_192, 32_768),
                         100,
-                        ReplicationConfig.Selector.DEFAULT,
-                        30_000));
+                        ReplicationConfig.Selector.RACK,
+                        30_000,
+                        Broker.SESSION_TIMEOUT_NANOS / Timeline.MILLIS));
         cluster.transportBucket().ifPresent(this::replicateThrough);
         tiered = cluster.bucket()
                 .map(bucket -> TieredComponents.open(bucket.faults(), host, process, metadata, effective, replication));

@@ -28,6 +28,7 @@ public final class Cluster {
     private final boolean hasShareGroups;
     private final int segmentBytes;
     private int memberIds;
+    private boolean hasRacks;
     private Optional<SimulatedBucket> transportBucket = Optional.empty();
 
     /** @param bug the bug that all brokers have, or NONE */
@@ -56,8 +57,19 @@ public final class Cluster {
 
     /** Before the start, puts the brokers into three racks, and gives them a bucket for replication. */
     public SimulatedBucket addTransportBucket() {
+        addRacks();
         transportBucket = Optional.of(SimulatedBucket.on(timeline));
         return transportBucket.get();
+    }
+
+    /** Before the start, puts the brokers into three racks. */
+    public void addRacks() {
+        hasRacks = true;
+    }
+
+    /** Empty if the brokers have no racks. */
+    public Optional<String> rackOf(int broker) {
+        return hasRacks ? Optional.of("rack" + broker % 3) : Optional.empty();
     }
 
     Optional<SimulatedBucket> transportBucket() {

@@ -75,7 +75,7 @@ public final class MetadataQuorum {
     }
 
     /** Host of the leader, or -1. */
-    int leader() {
+    public int leader() {
         return leader;
     }
 

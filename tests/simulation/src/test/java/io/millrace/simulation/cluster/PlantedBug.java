@@ -40,7 +40,15 @@ public enum PlantedBug {
     /** The stored start offset of a share group passes records that are not finished. */
     STORES_DELIVERED_AS_FINISHED,
     /** The locks of a share group expire before their time. */
-    EXPIRES_LOCKS_EARLY;
+    EXPIRES_LOCKS_EARLY,
+    /** A follower drops the response to an overtaken fetch, whose high watermarks the leader does not repeat. */
+    DROPS_OVERTAKEN_RESPONSES,
+    /** A follower that has lost its leader does not get rid of its consumers. */
+    KEEPS_CONSUMERS_AT_STALE_FOLLOWER;
+
+    public boolean needsRackReaders() {
+        return this == DROPS_OVERTAKEN_RESPONSES || this == KEEPS_CONSUMERS_AT_STALE_FOLLOWER;
+    }
 
     public boolean needsShareGroup() {
         return this == CONFIRMS_BEFORE_STATE_IS_WRITTEN

@@ -101,7 +101,7 @@ record PartitionReader(Replication replication, Supplier<ClusterImage> image, in
             error = Errors.NOT_LEADER_OR_FOLLOWER;
         }
         if (error != Errors.NONE || log == null) {
-            return new PartitionRead(readError(requested, error));
+            return new PartitionRead(refusal(partition, requested, fetcher, error));
         }
         requested.summaryAccepted();
         try {
@@ -145,6 +145,14 @@ record PartitionReader(Replication replication, Supplier<ClusterImage> image, in
         PartitionRead(PartitionData data) {
             this(data, false);
         }
+    }
+
+    /** A follower that may lack committed records sends a consumer to the leader. It names no offsets, because its own are outdated. */
+    private PartitionData refusal(Partition partition, FetchedPartition requested, Fetcher fetcher, Errors error) {
+        int replica = error == Errors.NOT_LEADER_OR_FOLLOWER && fetcher instanceof Consumer consumer
+                ? replication.replacingReplica(partition, consumer.rack())
+                : Replication.THIS_REPLICA;
+        return readError(requested, replica >= 0 ? Errors.NONE : error).setPreferredReadReplica(replica);
     }
 
     private static Errors accessError(

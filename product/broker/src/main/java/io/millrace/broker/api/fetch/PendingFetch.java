@@ -72,6 +72,9 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
     }
 
     void start() {
+        if (fetcher instanceof Fetcher.Follower follower) {
+            reader.replication().heardFrom(follower.brokerId());
+        }
         fetchContext.begin(wait);
         List<FetchedPartition> partitions = partitionsToRead();
         LogOpener logs = new LogOpener();

@@ -12,6 +12,7 @@ import io.millrace.api.admin.DiscardCall;
 import io.millrace.api.admin.PinCall;
 import io.millrace.api.admin.UserGroupsReport;
 import io.millrace.api.registry.RegistryCall;
+import io.millrace.api.restore.FindReadEndsCall;
 import io.millrace.broker.audit.AuditLog;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.OperationDispatcher;
@@ -53,10 +54,18 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.OperationNotAttemptedException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -166,6 +175,7 @@ class OperationTableTest {
         Map<String, Object> fields = new HashMap<>(
                 Map.of("topic", "t", "group", "g", "name", "back", "argument", "t:0:0", "groups", List.of("g")));
         fields.put("prefix", "t");
+        fields.put("topicNames", List.of("t"));
         fields.put("targets", List.of(Map.of("topic", "t", "replicas", List.of(0))));
         fields.put("link", Map.of("phase", "FOLLOWING"));
         if (name.toLowerCase(Locale.ROOT).contains("delete")) {
@@ -282,6 +292,25 @@ class OperationTableTest {
 
         assertThat(String.join("\n", LINES))
                 .contains("'PinTopic','resource':'topic t'", "'PinTopic','resource':'release of topic t'");
+    }
+
+    @Test
+    void givesTheEndsBetweenCommitsToAUserWhoMayOnlyRead() throws Exception {
+        create("readable");
+        administrator
+                .createAcls(List.of(new AclBinding(
+                        new ResourcePattern(ResourceType.TOPIC, "readable", PatternType.LITERAL),
+                        new AccessControlEntry("User:ann", "*", AclOperation.READ, AclPermissionType.ALLOW))))
+                .all()
+                .get();
+        var request = new FindReadEndsCall.Request(List.of("readable"));
+
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .ignoreException(OperationNotAttemptedException.class)
+                .untilAsserted(() -> assertThat(
+                                ann.call(FindReadEndsCall.TYPE, request).ends())
+                        .isEqualTo(Map.of("readable", List.of(0L))));
     }
 
     @Test

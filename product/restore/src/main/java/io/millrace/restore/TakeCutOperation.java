@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
@@ -60,7 +61,12 @@ public record TakeCutOperation(MetadataLog metadata, int brokerId, CutStepOperat
     public CompletableFuture<Cut> run(OperationContext context, Request request) {
         Set<String> ids = Set.copyOf(request.topicIds());
         Predicate<TopicImage> covered = topic -> ids.contains(topic.id().toString()) && !InternalTopics.contains(topic);
-        Map<TopicIdPartition, PartitionImage> partitions = PointCoverage.partitions(latest(), covered);
+        return CompletableFuture.completedFuture(take(image -> PointCoverage.partitions(image, covered)));
+    }
+
+    /** Blocks. The function selects the partitions, with those of the coordinators. */
+    Cut take(Function<ClusterImage, Map<TopicIdPartition, PartitionImage>> selection) {
+        Map<TopicIdPartition, PartitionImage> partitions = selection.apply(latest());
         var steps = new PointSteps(this::send, ThreadLocalRandom.current().nextLong(), partitions, false);
         try {
             steps.cut(
@@ -69,8 +75,8 @@ public record TakeCutOperation(MetadataLog metadata, int brokerId, CutStepOperat
                             .collect(Collectors.toMap(id -> id, SavedPartition::empty)),
                     Set.of());
             PointReport report = steps.upload();
-            steps.checkLeaders(PointCoverage.partitions(latest(), covered));
-            return CompletableFuture.completedFuture(cut(report));
+            steps.checkLeaders(selection.apply(latest()));
+            return cut(report);
         } catch (KafkaException e) {
             throw new OperationNotAttemptedException(String.valueOf(e.getMessage()));
         }

@@ -56,6 +56,7 @@ import io.millrace.registry.validation.RegistryValidator;
 import io.millrace.replication.Replication;
 import io.millrace.replication.follower.ReplicationEnvironment;
 import io.millrace.restore.CutStepOperation;
+import io.millrace.restore.FindReadEndsOperation;
 import io.millrace.restore.PointSources;
 import io.millrace.restore.TakeCutOperation;
 import io.millrace.security.BrokerKey;
@@ -535,7 +536,9 @@ final class BrokerStartup {
         var cutSteps = new CutStepOperation(sources);
         List<Operation<?, ?>> copies = new ArrayList<>(standby.operations());
         copies.add(cutSteps);
-        copies.add(new TakeCutOperation(broker.metadata(), broker.brokerId(), cutSteps, brokers.requests()));
+        var cuts = new TakeCutOperation(broker.metadata(), broker.brokerId(), cutSteps, brokers.requests());
+        copies.add(cuts);
+        copies.add(new FindReadEndsOperation(cuts));
         remote.ifPresent(setup -> copies.addAll(setup.startRestorePoints(sources, shares, brokers.requests(), opened)));
         return new Extensions(
                 shares,

@@ -100,7 +100,7 @@ public final class PointOption {
             if (inGroup) {
                 return new ReadEnds(consumer.endOffsets(partitions));
             }
-            ReadEnds cut = TransactionCut.take(consumer, uncommitted, partitions, search);
+            ReadEnds cut = TransactionCut.take(partitions, search);
             return new ReadEnds(
                     cut.offsets().equals(first) ? ends : StableEnds.await(consumer, cut.offsets(), times, search),
                     cut.undecided());

@@ -5,7 +5,9 @@ import static io.millrace.client.AdminResponses.await;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
-import io.millrace.api.restore.TakeCutCall;
+import io.millrace.api.restore.FindReadEndsCall;
+import io.millrace.client.ClusterAdmin;
+import io.millrace.client.OffsetReader;
 import io.millrace.client.Pieces;
 import io.millrace.client.RequestRetries;
 import io.millrace.migration.records.ClusterLogs;
@@ -17,9 +19,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.OperationNotAttemptedException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -34,74 +36,64 @@ final class TransactionCut {
     private TransactionCut() {}
 
     /** The ends can lie behind an open transaction, for which the caller has to wait. */
-    static ReadEnds take(
-            Consumer<?, ?> committed,
-            Consumer<?, ?> uncommitted,
-            Collection<TopicPartition> partitions,
-            TimeSearch search) {
-        Map<TopicPartition, Long> before = uncommitted.endOffsets(partitions);
-        // A transaction that is open at a later cut has no record before these offsets.
-        Map<TopicPartition, Long> stable = committed.endOffsets(partitions);
-        Map<TopicPartition, Long> after = uncommitted.endOffsets(partitions);
-        if (before.equals(stable) && stable.equals(after)) {
-            return new ReadEnds(stable);
-        }
+    static ReadEnds take(Collection<TopicPartition> partitions, TimeSearch search) {
         try (var logs = new ClusterLogs(search.consumerConfig())) {
-            List<TopicPartition> transactional = withTransactions(logs, partitions);
-            Map<TopicPartition, Long> cut = transactional.size() > 1
-                    ? RequestRetries.call(Duration.ofMillis(search.timeoutMs()), () -> betweenCommits(logs, after))
-                    : after;
-            Map<TopicPartition, Long> ends = new HashMap<>(stable);
-            Map<TopicPartition, RangeSet<Long>> undecided = new HashMap<>();
-            for (TopicPartition partition : transactional) {
-                long start = Objects.requireNonNull(stable.get(partition));
-                long end = Objects.requireNonNull(cut.get(partition));
-                ends.put(partition, end);
-                undecided.put(partition, undecided(logs, new PartitionRange(partition, start, end, false)));
+            // A transaction that is open at a later cut has no record before these offsets.
+            Map<TopicPartition, Long> stable = new OffsetReader(logs.admin())
+                    .withRetries()
+                    .list(partitions, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
+            // A transaction with a record before those offsets has ended, so it has no record after these.
+            Map<TopicPartition, Long> latest = logs.offsets(partitions, OffsetSpec.latest());
+            if (stable.equals(latest) || !hasTransactions(logs, partitions)) {
+                return new ReadEnds(stable);
             }
+            Map<TopicPartition, Long> ends = partitions.size() == 1
+                    ? latest
+                    : RequestRetries.call(Duration.ofMillis(search.timeoutMs()), () -> betweenCommits(logs, latest));
+            Map<TopicPartition, RangeSet<Long>> undecided = new HashMap<>();
+            ends.forEach((partition, end) -> undecided.put(
+                    partition,
+                    undecided(
+                            logs,
+                            new PartitionRange(partition, Objects.requireNonNull(stable.get(partition)), end, false))));
             return new ReadEnds(ends, undecided);
         }
     }
 
     /** Only a marker gives a producer a coordinator epoch. */
-    private static List<TopicPartition> withTransactions(ClusterLogs logs, Collection<TopicPartition> partitions) {
+    private static boolean hasTransactions(ClusterLogs logs, Collection<TopicPartition> partitions) {
         try {
             return Pieces.of(partitions).stream()
                     .map(piece -> RequestRetries.call(
                             () -> await(logs.admin().describeProducers(piece).all())))
-                    .flatMap(states -> states.entrySet().stream())
-                    .filter(state -> state.getValue().activeProducers().stream()
-                            .anyMatch(producer -> producer.coordinatorEpoch().isPresent()
-                                    || producer.currentTransactionStartOffset().isPresent()))
-                    .map(Map.Entry::getKey)
-                    .toList();
+                    .flatMap(states -> states.values().stream())
+                    .flatMap(state -> state.activeProducers().stream())
+                    .anyMatch(producer -> producer.coordinatorEpoch().isPresent()
+                            || producer.currentTransactionStartOffset().isPresent());
         } catch (UnsupportedVersionException _) {
             // Kafka before 2.8 cannot tell.
-            return List.copyOf(partitions);
+            return true;
         }
     }
 
-    /** The markers of a transaction reach its partitions one by one, so the brokers hold back commits while they read the ends. */
-    private static Map<TopicPartition, Long> betweenCommits(ClusterLogs logs, Map<TopicPartition, Long> earlier) {
+    /**
+     * The markers of a transaction reach its partitions one by one, and do not name it. So only the brokers can find a moment between two
+     * commits. Apache Kafka has no such request, and each partition then keeps its own moment.
+     */
+    private static Map<TopicPartition, Long> betweenCommits(ClusterLogs logs, Map<TopicPartition, Long> latest) {
         List<String> topics =
-                earlier.keySet().stream().map(TopicPartition::topic).distinct().toList();
-        List<String> ids = await(logs.admin().describeTopics(topics).allTopicNames()).values().stream()
-                .map(topic -> String.valueOf(topic.topicId()))
-                .toList();
+                latest.keySet().stream().map(TopicPartition::topic).distinct().toList();
         try {
-            Map<String, List<Long>> byTopic = logs.admin()
-                    .call(TakeCutCall.TYPE, new TakeCutCall.Request(ids))
-                    .ends();
-            Map<TopicPartition, Long> cut = new HashMap<>(earlier);
+            Map<String, List<Long>> byTopic = ClusterAdmin.operations(logs.admin())
+                    .find(FindReadEndsCall.TYPE, new FindReadEndsCall.Request(topics))
+                    .map(FindReadEndsCall.Response::ends)
+                    .orElse(Map.of());
+            Map<TopicPartition, Long> cut = new HashMap<>(latest);
             cut.replaceAll((partition, end) -> {
-                // The cut has no internal topics.
                 List<Long> ends = byTopic.getOrDefault(partition.topic(), List.of());
                 return partition.partition() < ends.size() ? ends.get(partition.partition()) : end;
             });
             return cut;
-        } catch (ClusterAuthorizationException | UnsupportedVersionException _) {
-            // A reader needs no permission on the cluster, and may read from Kafka. Its cut holds for each partition.
-            return earlier;
         } catch (OperationNotAttemptedException e) {
             throw new TimeoutException("the brokers found no moment between two commits: " + e.getMessage(), e);
         }

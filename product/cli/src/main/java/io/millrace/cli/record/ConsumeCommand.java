@@ -185,9 +185,7 @@ public final class ConsumeCommand extends CliCommand {
     @Override
     public Integer call() {
         try (RegistryConnection connection = registry.open(client)) {
-            CommandDecoding decoding = decode.decoding(connection, schemaFiles.read(), err());
-            consume(decoding);
-            decoding.requireUnambiguous();
+            consume(decode.decoding(connection, schemaFiles.read(), err()));
         }
         return ExitCode.DONE;
     }

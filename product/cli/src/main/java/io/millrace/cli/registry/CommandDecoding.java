@@ -14,7 +14,6 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.utils.Utils;
@@ -29,11 +28,10 @@ public final class CommandDecoding {
     private final Set<RecordPart> requested;
     private final PrintWriter err;
     private final Set<String> warned;
-    private final LongAdder ambiguous;
 
     public CommandDecoding(
             RecordDecoding decoding, Map<RecordPart, LocalSchema> files, Set<RecordPart> requested, PrintWriter err) {
-        this(decoding, files, requested, err, new HashSet<>(), new LongAdder());
+        this(decoding, files, requested, err, new HashSet<>());
     }
 
     private CommandDecoding(
@@ -41,9 +39,7 @@ public final class CommandDecoding {
             Map<RecordPart, LocalSchema> files,
             Set<RecordPart> requested,
             PrintWriter err,
-            Set<String> warned,
-            LongAdder ambiguous) {
-        this.ambiguous = ambiguous;
+            Set<String> warned) {
         this.decoding = decoding;
         this.files = files;
         this.requested = requested;
@@ -58,7 +54,7 @@ public final class CommandDecoding {
 
     /** The same decoders for other parts. Each reason is still shown only once. */
     public CommandDecoding withParts(Set<RecordPart> parts) {
-        return new CommandDecoding(decoding, files, parts, err, warned, ambiguous);
+        return new CommandDecoding(decoding, files, parts, err, warned);
     }
 
     /** The requested parts among those that a format shows. */
@@ -86,7 +82,6 @@ public final class CommandDecoding {
                     ? decoding.decode(part, ByteBuffer.wrap(bytes), consumed.headers())
                     : file.decode(bytes, part.idHeader(consumed.headers()));
             if (decoded.problem() != null) {
-                ambiguous.add(decoded.format().equals(DecodedBytes.BINARY) ? 0 : 1);
                 warn(
                         part,
                         consumed,
@@ -98,15 +93,6 @@ public final class CommandDecoding {
             return decoded;
         } catch (IOException e) {
             throw RegistryFailures.explain(e);
-        }
-    }
-
-    /** @throws CliException if a key or value was shown as one of several Protobuf messages that its bytes fit */
-    public void requireUnambiguous() {
-        if (ambiguous.sum() > 0) {
-            throw CliException.failed("Some records fit several Protobuf messages, and were shown as the one that their"
-                    + " schema id suggests. That is wrong for a producer that has not registered the schema itself, and is"
-                    + " not Confluent's Java serializer. Declare nested messages before maps.");
         }
     }
 

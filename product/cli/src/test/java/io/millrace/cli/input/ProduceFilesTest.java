@@ -237,7 +237,7 @@ class ProduceFilesTest {
         assertThat(cluster.run("schema register after " + risky)).contains("Nothing has changed");
         cluster.run("topic create after --partitions 1");
         cluster.run("produce after --schema after --message Refunded --file " + write("f", "{}"));
-        String shown = cluster.run(ExitCode.FAILED, "consume after --decode --json --until-end");
+        String shown = cluster.run("consume after --decode --json --until-end");
         assertThat(shown).contains("is shown as Order.Refunded", "\"valueWarning\":\"The record may be");
         var uncertain = write(
                 "f",

@@ -62,7 +62,10 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
     /** Names the records before those offsets that are skipped. A group skips none, and other readers have one assignment. */
     private ReadEnds cut = new ReadEnds(Map.of());
 
-    private final TimeMerge merge = new TimeMerge();
+    /** The offsets of {@code --from}, where they were searched. */
+    private final Map<TopicPartition, Long> startOffsets = new HashMap<>();
+
+    private boolean isRepetition;
 
     /** As of the start. The consumer discards its metadata when it reaches no broker. */
     private final Set<PartitionInfo> topicPartitions = new HashSet<>();
@@ -101,6 +104,16 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         this.client = client;
         this.timeSearch = new TimeSearch(consumerConfig, client.timeoutMs());
         this.remaining = selection.count();
+    }
+
+    /** Returns a loop over the range that this one has read to its end. This one must have committed nothing. */
+    ConsumeLoop again(RecordDestination next) {
+        consumer.unsubscribe();
+        var loop = new ConsumeLoop(consumer, timeSearch.consumerConfig(), selection, next, client);
+        loop.startOffsets.putAll(startOffsets);
+        loop.cut = cut;
+        loop.isRepetition = true;
+        return loop;
     }
 
     /** Returns false if the loop was stopped, or the destination has failed. */
@@ -227,7 +240,6 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         partitions.forEach(withoutOffset::remove);
         partitions.forEach(endOffsets::remove);
         partitions.forEach(stopped::remove);
-        merge.drop(partitions);
     }
 
     private List<String> firstTopics() {
@@ -343,7 +355,10 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
     private void seekToStart(Collection<TopicPartition> partitions) {
         List<TopicPartition> searched = new ArrayList<>();
         for (TopicPartition partition : partitions) {
-            if (selection.from() instanceof StartPoint.Beginning
+            Long known = isRepetition ? startOffsets.get(partition) : null;
+            if (known != null) {
+                consumer.seek(partition, known);
+            } else if (selection.from() instanceof StartPoint.Beginning
                     || partition.partition() >= firstPartitions.getOrDefault(partition.topic(), 0)) {
                 consumer.seekToBeginning(List.of(partition));
             } else {
@@ -351,14 +366,23 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
             }
         }
         if (!searched.isEmpty()) {
-            PointOption.startOffsets(consumer, searched, selection.from(), timeSearch)
-                    .forEach(consumer::seek);
+            Map<TopicPartition, Long> found =
+                    PointOption.startOffsets(consumer, searched, selection.from(), timeSearch);
+            found.forEach(consumer::seek);
+            startOffsets.putAll(found);
         }
     }
 
     private void rememberEndOffsets(Collection<TopicPartition> partitions) {
         StartPoint to = selection.to();
-        if (to != null) {
+        if (isRepetition) {
+            if (cut.offsets().keySet().containsAll(partitions)) {
+                partitions.forEach(
+                        partition -> endOffsets.put(partition, cut.offsets().get(partition)));
+            } else {
+                endFailure = CliException.failed("The partitions have changed while the command ran. Run it again.");
+            }
+        } else if (to != null) {
             try {
                 cut = PointOption.readEnds(consumer, partitions, to, selection.inGroup(), timeSearch);
                 endOffsets.putAll(cut.offsets());
@@ -386,20 +410,7 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
             if (withoutOffset.remove(partition)) {
                 printed.put(partition, new OffsetAndMetadata(polled.getFirst().offset()));
             }
-            if (destination.needsTimeOrder()) {
-                merge.add(partition, polled);
-            } else {
-                print(partition, polled);
-            }
-        }
-        if (destination.needsTimeOrder()) {
-            Set<TopicPartition> unfinished =
-                    endOffsets.keySet().stream().filter(this::isUnfinished).collect(Collectors.toSet());
-            merge.drain(unfinished, (partition, next) -> print(partition, List.of(next)));
-            // This limits the held records to those of one poll for each partition.
-            consumer.pause(endOffsets.keySet());
-            consumer.resume(
-                    unfinished.stream().filter(each -> !merge.holds(each)).toList());
+            print(partition, polled);
         }
     }
 

@@ -161,6 +161,7 @@ public final class ProduceCommand extends CliCommand {
     private RecordPreparation preparation() {
         var timestamps = new OldTimestamps(client, topic, inputOptions.timeField != null);
         boolean hasPartitioner = placement.partitioner != null;
+        var copiedKeys = new CopiedKeys(client, topic);
         var warned = new AtomicBoolean();
         var hasDeleted = new AtomicBoolean();
         return (parsed, isCopy, producer) -> {
@@ -171,7 +172,11 @@ public final class ProduceCommand extends CliCommand {
             }
             timestamps.check(parsed.timestamp(), producer);
             // The topic may have another number of partitions than that of the original.
-            ProducerRecord<byte[], byte[]> next = isCopy && parsed.key() != null && !placement.keepsPartitions
+            boolean moves = isCopy && parsed.key() != null && !placement.keepsPartitions;
+            if (moves && parsed.partition() != null) {
+                copiedKeys.check(parsed.key(), parsed.partition());
+            }
+            ProducerRecord<byte[], byte[]> next = moves
                     ? new ProducerRecord<>(
                             topic, partition, parsed.timestamp(), parsed.key(), parsed.value(), parsed.headers())
                     : parsed;

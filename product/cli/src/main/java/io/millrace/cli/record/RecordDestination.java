@@ -16,11 +16,6 @@ interface RecordDestination {
         return true;
     }
 
-    /** Returns true if the partitions must be merged by time. Only a reader with an end can do that. */
-    default boolean needsTimeOrder() {
-        return false;
-    }
-
     /** Gives each record to two destinations. */
     record Both(RecordDestination first, RecordDestination second) implements RecordDestination {
         @Override
@@ -38,11 +33,6 @@ interface RecordDestination {
         @Override
         public boolean allowsCommits() {
             return first.allowsCommits() && second.allowsCommits();
-        }
-
-        @Override
-        public boolean needsTimeOrder() {
-            return first.needsTimeOrder() || second.needsTimeOrder();
         }
     }
 

@@ -21,7 +21,7 @@ import io.millrace.formats.registry.RecordPart;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
+import java.util.Optional;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.jspecify.annotations.Nullable;
@@ -49,9 +49,6 @@ import picocli.CommandLine.Parameters;
           millrace replay orders --into orders --where 'value.id == 4711'\
         """)
 public final class ReplayCommand extends ResultCommand {
-    /** The merge by time holds one fetch of each partition. */
-    private static final int PARTITION_FETCH_BYTES = 256 << 10;
-
     @Mixin
     ClientOptions client = new ClientOptions();
 
@@ -134,7 +131,6 @@ public final class ReplayCommand extends ResultCommand {
                 Long.MAX_VALUE,
                 PointOption.parse("--to", to));
         Map<String, Object> config = ConsumeCommand.consumerConfig(client, group);
-        config.putIfAbsent(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, PARTITION_FETCH_BYTES);
 
         var progress = new ProgressLine(err(), !show && Terminal.isStderrTerminal());
         try (var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
@@ -153,9 +149,7 @@ public final class ReplayCommand extends ResultCommand {
                     progress);
             boolean complete;
             try {
-                var loop = new ConsumeLoop(consumer, config, selection, show ? shown(run, decoding) : run, client);
-                complete = loop.run();
-
+                complete = send(consumer, config, selection, show ? shown(run, decoding) : run);
             } catch (CliException e) {
                 producer.flush();
                 progress.erase();
@@ -172,6 +166,30 @@ public final class ReplayCommand extends ResultCommand {
             signal.finished(exitCode);
             return exitCode;
         }
+    }
+
+    /** Returns false if the command was stopped, or a record has failed. */
+    private boolean send(
+            KafkaConsumer<byte[], byte[]> consumer,
+            Map<String, Object> config,
+            ConsumeCommand.Selection selection,
+            RecordDestination destination) {
+        int partitionCount = consumer.partitionsFor(topic).size();
+        Optional<String> needForOrder = partitionCount < 2 || partitions.size() == 1 || placement.keepsPartitions
+                ? Optional.empty()
+                : CopiedKeys.needForOrder(client, List.of(target, topic));
+        if (needForOrder.isEmpty()) {
+            return new ConsumeLoop(consumer, config, selection, destination, client).run();
+        }
+        var check = new ReplayKeyCheck(partitionCount, needForOrder.get());
+        var loop = new ConsumeLoop(consumer, config, selection, check, client);
+        while (loop.run()) {
+            if (!check.nextPass()) {
+                return loop.again(destination).run();
+            }
+            loop = loop.again(check);
+        }
+        return false;
     }
 
     private void report(ReplayRun run, boolean complete) {

@@ -91,11 +91,6 @@ final class ReplayRun implements RecordDestination {
         return !dryRun && failure.get() == null;
     }
 
-    @Override
-    public boolean needsTimeOrder() {
-        return true;
-    }
-
     long sent() {
         return sent.get();
     }

@@ -205,19 +205,33 @@ class ReaderCommandsTest {
     }
 
     @Test
-    void replayKeepsTheOrderOfAKeyThatHasChangedItsPartition() throws Exception {
-        cluster.run("topic create grown --partitions 3");
-        cluster.run("topic create merged --partitions 1");
-        long startMs = System.currentTimeMillis();
-        List<String> values = IntStream.range(0, 1800).mapToObj(i -> "v" + i).toList();
+    void refusesToCopyAKeyOfTwoPartitionsIfATopicIsCompacted() throws Exception {
+        cluster.run("topic create grown merged --partitions 3 --config cleanup.policy=compact");
+        cluster.run("topic create spread events --partitions 3");
         try (var producer = cluster.producer(Map.of())) {
-            for (int i = 0; i < values.size(); i++) {
-                var _ = producer.send(new ProducerRecord<>("grown", i < 700 ? 1 : i % 2, startMs + i, "k", "v" + i));
+            for (String topic : List.of("grown", "spread")) {
+                long laterMs = System.currentTimeMillis() + 60_000;
+                producer.send(new ProducerRecord<>(topic, 0, laterMs, "z", "z")).get();
+                producer.send(new ProducerRecord<>(topic, 0, "k", "old")).get();
+                producer.send(new ProducerRecord<>(topic, 2, "k", "new")).get();
             }
         }
-        assertThat(cluster.run("replay grown --into merged --group merging")).contains("Sent 1800 records");
-        assertThat(cluster.run("replay grown --into merged --group merging")).contains("Sent 0 records");
-        assertThat(lines("consume merged --until-end")).isEqualTo(values);
+        for (String copy : List.of("grown --into merged --group g", "grown --into events", "spread --into merged")) {
+            assertThat(cluster.run(ExitCode.FAILED, "replay " + copy)).contains("Nothing was sent", "is compacted");
+        }
+        assertThat(lines("consume merged events --until-end")).isEmpty();
+        assertThat(cluster.run("replay spread --into events")).contains("Sent 3 records");
+
+        assertThat(cluster.run("replay grown --into merged --partition 0,1 --from -2"))
+                .contains("Sent 2 records");
+        assertThat(cluster.run("replay grown --into merged --partition 2")).contains("Sent 1 record");
+        assertThat(lines("consume merged --key k --until-end")).containsExactly("old", "new");
+        assertThat(cluster.run("replay merged --into events --group merging")).contains("Sent 3 records");
+        assertThat(cluster.run("replay merged --into events --group merging")).contains("Sent 0 records");
+
+        String export = " --format json --file " + file(cluster.run("consume grown --until-end --json"));
+        assertThat(cluster.run(ExitCode.FAILED, "produce merged" + export)).contains("merged is compacted");
+        cluster.run("produce events" + export);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import static io.millrace.cli.InProcessCommands.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.command.Contexts;
 import io.millrace.cli.command.ExitCode;
@@ -269,6 +270,35 @@ class ContinuousSqlTest {
             send("calls", 0, firstMs, "{\"n\":1}");
         }
         commands.run(ExitCode.DONE, check, sql);
+    }
+
+    @Test
+    void stopsAtTheFirstRecordsOfAnEmptyTopicIfTheyLackAField() {
+        commands.run("topic create fresh");
+        Pipeline typo = pipeline("SELECT value.total FROM fresh", "fresh", "totals", 0);
+        RunningQuery query = run(typo);
+        eventually(() -> assertThat(query.messages()).contains("Reading"));
+        running.clear();
+        send("fresh", 0, firstMs, "{\"sum\":1}");
+
+        eventually(() -> assertThatThrownBy(query::messages).hasMessageContaining("has the field value.total"));
+        assertThat(commands.run(ExitCode.USAGE, "sql --into totals -g totals", typo.sql()))
+                .contains("value.total");
+        copyUntil(pipeline("SELECT value.sum FROM fresh", "fresh", "totals", 0), "{\"sum\":1}");
+    }
+
+    @Test
+    void refusesAnAbsentFieldInAChangedQueryButNotOneThatHasBecomeRare() {
+        commands.run("topic create rare");
+        Pipeline errors = pipeline("SELECT value.error FROM rare", "rare", "errors", 0);
+        send("rare", 0, firstMs, "{\"error\":1}");
+        copyUntil(errors, "{\"error\":1}");
+        assertThat(commands.run(ExitCode.USAGE, "sql --into errors -g errors", "SELECT value.code FROM rare"))
+                .contains("has the field value.code");
+
+        commands.run("topic purge rare --yes");
+        send("rare", 0, firstMs, "{\"n\":1}");
+        copyUntil(errors, "{\"error\":1}", "{\"error\":null}");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.millrace.sql.continuous;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Streams;
 import io.millrace.sql.MissingFields;
 import io.millrace.sql.Query;
 import io.millrace.sql.QueryException;
@@ -99,11 +100,16 @@ public final class ContinuousQuery {
         boolean isFirst = start.isFirst();
         requireFittingWindows(isFirst);
         permissions.require();
-        if (isFirst) {
-            requireFields.run();
-        }
+        requireFieldsUnlessChecked();
         OutputTopic.prepareLetters(clients, pipeline, true);
         OutputTopic.prepare(clients, pipeline, rows, notices, true);
+    }
+
+    /** The newest records of a query that has run may lack a field that has become rare. */
+    private void requireFieldsUnlessChecked() {
+        if (!new GroupCheckpoints(pipeline, clients.offsets(pipeline.group())).isQueryChecked()) {
+            requireFields.run();
+        }
     }
 
     /** A query that has run keeps its windows, because they cannot change. */
@@ -118,9 +124,7 @@ public final class ContinuousQuery {
     public void run(long fromMs) {
         boolean isFirst = start.isFirst();
         requireFittingWindows(isFirst);
-        if (isFirst) { // the newest records of a query that has run may lack a field that has become rare
-            requireFields.run();
-        }
+        requireFieldsUnlessChecked();
         // The default topic is created for the first late record. Until then, a query that has run needs no permission
         // for it.
         if (isFirst || pipeline.deadLetters() != null) {
@@ -213,6 +217,11 @@ public final class ContinuousQuery {
             ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_TIMEOUT);
             if (reassigned) {
                 return;
+            }
+            // The input may have been empty at the start.
+            if (!group.isQueryChecked() && Streams.stream(records).anyMatch(entry -> entry.value() != null)) {
+                requireFields.run();
+                group.markQueryChecked();
             }
             stage.add(records);
             if (stage.isDue()) {

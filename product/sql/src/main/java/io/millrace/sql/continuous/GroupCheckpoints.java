@@ -23,12 +23,16 @@ final class GroupCheckpoints {
                     + "1 into=(?<into>\\S+) window=(?<window>\\d{1,18}) query=(?<query>\\w+) partitions=\\d+ offset=(?<offset>\\d{1,18})"
                     + " time=(?<time>\\d{1,18}) written=(?<written>\\d{1,18}) counted=(?<counted>\\d{1,18}) dropped=(?<dropped>\\d{1,18})");
 
+    /** Stands for the hash of a query whose fields have not been compared with records yet. */
+    private static final String UNCHECKED = "unchecked";
+
     private final Pipeline pipeline;
     private final long windowMs;
     private final String queryHash;
     private final boolean isNew;
     private boolean hasState;
     private boolean queryChanged;
+    private boolean isQueryChecked;
 
     /**
      * @param committed all offsets of the group
@@ -45,7 +49,9 @@ final class GroupCheckpoints {
             }
             fields(offset).ifPresent(fields -> {
                 hasState = true;
-                queryChanged |= !fields.group("query").equals(queryHash);
+                String hash = fields.group("query");
+                isQueryChecked |= hash.equals(queryHash);
+                queryChanged |= !hash.equals(queryHash) && !hash.equals(UNCHECKED);
             });
         });
     }
@@ -56,6 +62,16 @@ final class GroupCheckpoints {
 
     boolean queryChanged() {
         return queryChanged;
+    }
+
+    /** Returns false for a new or changed query until it has met records with its fields, and after a reset of the whole group. */
+    boolean isQueryChecked() {
+        return isQueryChecked;
+    }
+
+    /** The following checkpoints store that. */
+    void markQueryChecked() {
+        isQueryChecked = true;
     }
 
     /** Returns false if no offset has its checkpoint, as after a reset of the whole group. */
@@ -114,7 +130,8 @@ final class GroupCheckpoints {
                 pipeline.partition(partition),
                 new OffsetAndMetadata(
                         at.offset(),
-                        PREFIX + "1 into=" + pipeline.output() + " window=" + windowMs + " query=" + queryHash
+                        PREFIX + "1 into=" + pipeline.output() + " window=" + windowMs + " query="
+                                + (isQueryChecked ? queryHash : UNCHECKED)
                                 + " partitions=0 offset=" + at.offset() + " time=" + at.timeMs() + " written="
                                 + at.writtenUntilMs()
                                 + " counted=" + at.countedUntil() + " dropped=" + at.dropped())));

@@ -5,10 +5,14 @@ import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.millrace.formats.schema.SchemaJson;
 import io.millrace.sql.QueryException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -29,6 +33,10 @@ final class MaskedValues {
 
     private static final CharMatcher LETTER = CharMatcher.forPredicate(Character::isLetter);
     private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
+    private static final Pattern ESCAPES = Pattern.compile("(?:%[0-9a-f]{2})++");
+
+    /** These words say nothing about a person, and often fill several fields of a record. */
+    private static final Set<String> PLACEHOLDERS = Set.of("none", "null", "n/a", "unknown", "true", "false", "yes");
 
     /** A field of the input that has the value of a masked one. */
     record Copy(JsonLeaf masked, JsonLeaf field) {}
@@ -69,9 +77,12 @@ final class MaskedValues {
         }
         SetMultimap<String, Copy> copies = LinkedHashMultimap.create();
         for (JsonLeaf field : fields) {
-            Stream.concat(masked.get(field.text()).stream().limit(SEARCHED_MAX), searched.stream())
-                    .filter(secret -> reveals(field, secret) && !named.contains(field.path()))
-                    .forEach(secret -> copies.put(field.text(), new Copy(secret, field)));
+            for (String text : readings(field.text())) {
+                Stream.concat(masked.get(text).stream().limit(SEARCHED_MAX), searched.stream())
+                        .filter(secret ->
+                                text.contains(secret.text()) && reveals(field, secret) && !named.contains(field.path()))
+                        .forEach(secret -> copies.put(field.text(), new Copy(secret, field)));
+            }
         }
         return copies;
     }
@@ -99,17 +110,36 @@ final class MaskedValues {
         return masks.contains(name) && (masksWithoutPath.contains(name) || named.contains(path));
     }
 
-    private static boolean reveals(JsonLeaf field, JsonLeaf secret) {
-        String text = secret.text();
-        if (!field.text().contains(text) || field.path().equals(secret.path())) {
-            return false;
+    /** Returns the text, and what it means in a URL or a form, also in a URL that is the parameter of another. */
+    private static Set<String> readings(String text) {
+        if (text.indexOf('%') < 0 && text.indexOf('+') < 0) {
+            return Set.of(text);
         }
-        return isIdentifying(secret)
-                || (field.name().contains(secret.name())
-                        && text.length() >= (LETTER.matchesAnyOf(text) ? WORD_LENGTH_MIN : NUMBER_LENGTH_MIN));
+        String once = percentDecoded(text);
+        return Stream.of(text, once, percentDecoded(once))
+                .flatMap(each -> Stream.of(each, each.replace('+', ' ')))
+                .collect(Collectors.toSet());
     }
 
-    /** Addresses, full names and long codes identify someone. Single words, amounts and times also recur in unrelated fields. */
+    private static String percentDecoded(String text) {
+        return ESCAPES.matcher(text)
+                .replaceAll(run -> Matcher.quoteReplacement(URLDecoder.decode(run.group(), StandardCharsets.UTF_8)))
+                .toLowerCase(Locale.ROOT);
+    }
+
+    /** Judges a field that has the masked value. Amounts and times recur by chance, so they count only under a related name. */
+    private static boolean reveals(JsonLeaf field, JsonLeaf secret) {
+        String text = secret.text();
+        if (field.path().equals(secret.path())) {
+            return false;
+        }
+        if (secret.isText() && LETTER.matchesAnyOf(text) && !DATE.matcher(text).lookingAt()) {
+            return text.length() >= WORD_LENGTH_MIN && !PLACEHOLDERS.contains(text);
+        }
+        return isIdentifying(secret) || (field.name().contains(secret.name()) && text.length() >= NUMBER_LENGTH_MIN);
+    }
+
+    /** Addresses, full names and long codes identify someone. Single words, amounts and times also recur within unrelated texts. */
     private static boolean isIdentifying(JsonLeaf secret) {
         String text = secret.text();
         return text.indexOf('@') > 0

@@ -510,6 +510,19 @@ class EvaluatorsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'user':'h+a@ex.com','link':'/out?to=H%2Ba%40ex.com&rate=5%'",
+                "'user':'h@ex.com','link':'/in?next=%2Fout%3Fto%3Dh%2540ex.com'",
+                "'user':'Jürgen Smith','link':'/find?q=J%C3%BCrgen+Smith'",
+                "'user':'jsmith','createdBy':'JSmith'"
+            })
+    void maskStopsAtEncodedCopiesAndAtWordsUnderAnyName(String fields) {
+        assertThatThrownBy(() -> run("SELECT value.* EXCLUDE (user) FROM t", records('{' + fields + '}')))
+                .hasMessageContaining("has the same value");
+    }
+
     @Test
     void maskStopsAtItsValueInHeadersThatAStarCopies() {
         var records = records("{'email':'a@x'}");
@@ -524,6 +537,8 @@ class EvaluatorsTest {
     @CsvSource(delimiterString = " => ", quoteCharacter = '`', textBlock = """
             value.* EXCLUDE (id, country) => {'id':1,'country':'DE','item':{'id':1,'country':'DE'},'n':1}
             value.* EXCLUDE (name) => {'name':'Ann Smith','product':{'name':'Tea'}}
+            value.* EXCLUDE (name, born) => {'name':'unknown','city':'Unknown','born':'2026-01-31T10:00:00Z','at':'2026-01-31T10:00:00Z'}
+            value.* EXCLUDE (email) => {'email':'a@x','text':'100% of 5%zz %24 b%40x'}
             value.* EXCLUDE (state) => {'state':'delivered','text':'It was delivered'}
             value.* EXCLUDE (sent, n) => {'sent':'2026-01-31','paid':'2026-01-31','n':1234567890,'m':1234567890}
             value.* EXCLUDE (email, seen) => {'email':'a@x','seen':{'a@x':1},'votes':{'b@y':2}}

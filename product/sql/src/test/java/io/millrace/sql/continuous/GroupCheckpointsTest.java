@@ -13,8 +13,13 @@ class GroupCheckpointsTest {
     private static final Pipeline COUNT = new Pipeline("logs", "counts", "g", "query", MINUTES, null);
     private static final QueryCheckpoint STATE = new QueryCheckpoint(7, 130_000, 120_000, 9, 2);
 
-    private final Map<TopicPartition, OffsetAndMetadata> committed =
-            new GroupCheckpoints(COUNT, Map.of()).encode(Map.of(0, STATE));
+    private final Map<TopicPartition, OffsetAndMetadata> committed = ofCheckedQuery();
+
+    private static Map<TopicPartition, OffsetAndMetadata> ofCheckedQuery() {
+        var group = new GroupCheckpoints(COUNT, Map.of());
+        group.markQueryChecked();
+        return group.encode(Map.of(0, STATE));
+    }
 
     @Test
     void restoresStateForChangedQueryButNotAfterReset() {

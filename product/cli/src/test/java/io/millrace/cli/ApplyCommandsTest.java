@@ -125,7 +125,7 @@ class ApplyCommandsTest {
         root.run("config set --topic a.jobs leader.replication.throttled.replicas=*");
         String export = root.run("export");
         assertThat(export)
-                .contains("cluster: staging", "'no':", "themselves: a.app-store-changelog")
+                .contains("cluster: staging", "topic: a.jobs", "'no':", "themselves: a.app-store-changelog")
                 .doesNotContain("__", "throttled");
         assertThat(root.run("apply --dry-run --prune", file(export + "prefixes: '*'\n")))
                 .isEqualTo(UNCHANGED);
@@ -337,7 +337,7 @@ class ApplyCommandsTest {
     @Test
     void teamKeepsTheDeadLetterTopicsOfQueuesThatItCannotSee() throws IOException {
         root.run("acl add --user ann --role owner --prefix i.");
-        root.run("apply", file("queues: {i.q: , foreign: {deadLetters: dlq.i.shared}}"));
+        root.run("apply", file("queues: {i.q: {topic: []}, foreign: {topic: [], deadLetters: dlq.i.shared}}"));
 
         assertThat(ann.run("apply --prune --allow-removal", file("{prefixes: dlq.i., topics: {}, schemas: {}}")))
                 .contains("topic dlq.i.q: It stays", "topic dlq.i.shared: It stays", "Nothing to change");

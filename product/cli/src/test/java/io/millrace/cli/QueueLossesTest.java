@@ -203,6 +203,7 @@ class QueueLossesTest {
     void refusesANewQueueWithoutATopic() {
         assertThat(commands.run(ExitCode.USAGE, "queue create blind")).contains("again with --topic");
         assertThat(commands.run("topic list")).doesNotContain("dlq.blind");
+        commands.run("queue create reckless --allow-loss");
         commands.run("queue create blind --topic blind");
         commands.run("queue create blind --attempts 3");
 

@@ -104,16 +104,17 @@ final class QueueCreateCommand extends AdminCommand {
 
     @Option(
             names = "--allow-loss",
-            description = "Accept topics whose settings can delete unfinished jobs or dead letters.")
+            description =
+                    "Accept topics whose settings can delete unfinished jobs or dead letters, and a new queue without --topic.")
     boolean allowsLoss;
 
     @Override
     protected void run(Admin admin) {
         boolean isNew = !existsAsShareGroup(admin);
-        if (isNew && topic == null) {
+        if (isNew && topic == null && !allowsLoss) {
             throw CliException.usage("The new queue " + group
                     + " needs the topic of its jobs. Without it, retention would delete jobs before the first worker connects."
-                    + " Run the command again with --topic TOPIC.");
+                    + " Run the command again with --topic TOPIC. To accept the loss, add --allow-loss.");
         }
         if (isNew) {
             PrefixLimits.withoutRoom(admin, group, TeamLimits.GROUPS).ifPresent(reason -> {

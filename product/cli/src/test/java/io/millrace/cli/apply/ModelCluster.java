@@ -109,7 +109,9 @@ final class ModelCluster {
             case ChangeRequest.ConfigureQueue queue ->
                 resources.queues().compute(name, (_, old) -> {
                     Map<String, String> config = changed(old == null ? Map.of() : old.config(), queue.diff());
-                    return config.isEmpty() ? null : new QueueSpec(Optional.empty(), config);
+                    return config.isEmpty()
+                            ? null
+                            : new QueueSpec(old == null ? Optional.of(queue.startIn()) : old.topics(), config);
                 });
             case ChangeRequest.ConfigureQuota(var entity, var diff) ->
                 resources.quotas().compute(entity, (_, old) -> {

@@ -224,7 +224,7 @@ class PlanPropertiesTest {
         Map<String, String> config = new TreeMap<>(QueueSetup.defaults(name));
         config.keySet().removeIf(_ -> random.nextInt(3) == 0);
         config.put(QueueSetup.LOCK, any(random, List.of("15001", "60000")));
-        var queue = new QueueSpec(Optional.empty(), config);
+        var queue = new QueueSpec(Optional.of(List.of()), config);
         all.queues().put(name, queue);
         queue.deadLetters()
                 .ifPresent(topic -> all.topics().put(topic, new TopicSpec(1, 3, Map.of(QueueSetup.ENABLE, "true"))));

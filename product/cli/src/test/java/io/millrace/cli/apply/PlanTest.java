@@ -77,7 +77,7 @@ class PlanTest {
     void prunesOnlyWithinThePrefixesAndSectionsOfEachFile() {
         ModelCluster cluster = ModelCluster.of("""
                 topics: {a.old: , a.app-store-changelog: , a.app-x-repartition: , b.old: }
-                queues: {b.workers: }
+                queues: {b.workers: {topic: []}}
                 acls:
                   - {principal: User:ann, topic: [a.old, b.old, 'a*', '*'], cluster: true, operations: describe}
                   - {principal: User:ann, subject: b.s, operations: read}
@@ -183,11 +183,13 @@ class PlanTest {
                         .config())
                 .containsEntry("retention.ms", "2592000000");
 
-        assertThat(cluster.plan("topics: {dlq.q: }\nqueues: {q: }", false).problems())
+        assertThat(cluster.plan("topics: {dlq.q: }\nqueues: {q: {topic: t}}", false)
+                        .problems())
                 .singleElement()
                 .asString()
                 .contains("Dead letters need");
-        assertThat(cluster.plan("queues: {r: {deadLetters: other}}", false).problems())
+        assertThat(cluster.plan("queues: {r: {topic: [], deadLetters: other}}", false)
+                        .problems())
                 .singleElement()
                 .asString()
                 .contains("starts with 'dlq.'");
@@ -276,7 +278,8 @@ class PlanTest {
 
     @Test
     void keepsDeadLetterTopicsWhileQueuesAreHidden() {
-        ModelCluster cluster = ModelCluster.of("topics: {dlq.plain: }\nqueues: {q: {deadLetters: dlq.letters}}");
+        ModelCluster cluster =
+                ModelCluster.of("topics: {dlq.plain: }\nqueues: {q: {topic: [], deadLetters: dlq.letters}}");
         cluster.resources.queues().clear();
         String file = "{prefixes: dlq., topics: {}}";
         assertThat(cluster.plan(file, true).changes()).hasSize(2);

@@ -34,7 +34,7 @@ public record QueueRetention(String group, Level level, String finding, String a
         }
 
         /** {@code Long.MAX_VALUE} if records do not expire. */
-        private long keptMs() {
+        public long keptMs() {
             return limit(TopicConfig.RETENTION_MS_CONFIG);
         }
 

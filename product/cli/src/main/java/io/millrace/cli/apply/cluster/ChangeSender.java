@@ -171,10 +171,10 @@ public record ChangeSender(
             case ChangeRequest.ConfigureQueue(var diff, var startIn) ->
                 change -> {
                     // Before the settings, because a later run takes a group with settings for a finished queue.
-                    startIn.filter(_ -> !validateOnly)
-                            .flatMap(
-                                    topic -> QueueSetup.start(admin, change.id().name(), topic, false))
-                            .ifPresent(warning -> warnings.accept(change.id() + ": " + warning));
+                    for (String topic : validateOnly ? List.<String>of() : startIn) {
+                        QueueSetup.start(admin, change.id().name(), topic, false)
+                                .ifPresent(warning -> warnings.accept(change.id() + ": " + warning));
+                    }
                     configure(ConfigResource.Type.GROUP, Map.of(change.id().name(), diff), writer)
                             .accept(change);
                 };

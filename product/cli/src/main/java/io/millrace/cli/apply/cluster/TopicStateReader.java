@@ -9,6 +9,7 @@ import io.millrace.cli.apply.plan.Resources.QueueSpec;
 import io.millrace.cli.apply.plan.Resources.TopicSpec;
 import io.millrace.cli.apply.plan.Section;
 import io.millrace.cli.group.QueueSetup;
+import io.millrace.client.OffsetReader;
 import io.millrace.client.Pieces;
 import io.millrace.client.ResourceReader;
 import io.millrace.insight.change.SettingText;
@@ -33,6 +34,7 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -65,7 +67,14 @@ record TopicStateReader(
                             .removeIf(entry -> !QueueSetup.isQueueKey(entry.getKey())
                                     || entry.getValue().isEmpty());
                     if (!config.isEmpty()) {
-                        found.queues().put(name, new QueueSpec(Optional.empty(), config));
+                        found.queues()
+                                .put(
+                                        name,
+                                        new QueueSpec(
+                                                prefixes.covers(Section.QUEUES, name)
+                                                        ? jobTopics(name)
+                                                        : Optional.empty(),
+                                                config));
                     }
                 } catch (AuthorizationException e) {
                     isComplete = false;
@@ -81,6 +90,21 @@ record TopicStateReader(
         HiddenNames.gap("You may not read the settings of these groups", hidden, "DescribeConfigs")
                 .ifPresent(gaps::add);
         return isComplete;
+    }
+
+    private Optional<List<String>> jobTopics(String queue) {
+        try {
+            return Optional.of(new OffsetReader(admin)
+                    .shareStates(queue).keySet().stream()
+                            .map(TopicPartition::topic)
+                            .distinct()
+                            .sorted()
+                            .toList());
+        } catch (GroupIdNotFoundException withoutWorkers) {
+            return Optional.of(List.of());
+        } catch (AuthorizationException | UnsupportedVersionException hidden) {
+            return Optional.empty();
+        }
     }
 
     /** Adds the names of groups that may be queues. Returns false if the user can list only some: those with offsets. */
@@ -108,7 +132,7 @@ record TopicStateReader(
     List<String> readTopics() {
         Set<String> names = new TreeSet<>(wanted.topics().keySet());
         for (QueueSpec queue : wanted.queues().values()) {
-            Stream.concat(queue.topic().stream(), queue.deadLetters().stream())
+            Stream.concat(queue.knownTopics(), queue.deadLetters().stream())
                     .filter(Topic::isValid)
                     .forEach(names::add);
         }

@@ -106,7 +106,11 @@ final class TopicEntries {
                 config.put(key, value(key, setting));
             }
         });
-        return new QueueSpec(entry.find("topic").map(YamlValue::word), config);
+        return new QueueSpec(
+                entry.find("topic")
+                        .map(names ->
+                                names.anyNumber().stream().map(YamlValue::word).toList()),
+                config);
     }
 
     /** Leaves out the usual number of replicas, so that the file also fits a cluster of another size. */
@@ -125,6 +129,7 @@ final class TopicEntries {
         Map<String, String> defaults = QueueSetup.defaults(name);
         defaults.keySet().forEach(key -> config.putIfAbsent(key, UNSET));
         Map<String, Object> entry = new LinkedHashMap<>();
+        queue.topics().ifPresent(names -> entry.put("topic", names.size() == 1 ? names.getFirst() : names));
         for (String field : FileShape.QUEUE.fields()) {
             String key = QUEUE_KEYS.getOrDefault(field, "");
             Optional.ofNullable(config.remove(key)).ifPresent(value -> entry.put(field, typed(key, value)));

@@ -99,8 +99,12 @@ record YamlValue(
     }
 
     /** A list, or a single text instead. */
+    List<YamlValue> anyNumber() {
+        return list == null ? List.of(this) : items();
+    }
+
     List<YamlValue> oneOrMore() {
-        List<YamlValue> all = list == null ? List.of(this) : items();
+        List<YamlValue> all = anyNumber();
         if (all.isEmpty()) {
             throw error(name + " is an empty list. Add an item.");
         }

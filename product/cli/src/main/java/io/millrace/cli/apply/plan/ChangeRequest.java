@@ -4,6 +4,7 @@ import io.millrace.cli.apply.plan.Resources.TopicSpec;
 import io.millrace.formats.registry.SchemaSource;
 import io.millrace.metadata.team.TeamLimits;
 import io.millrace.registry.state.CompatibilityLevel;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclBinding;
@@ -23,7 +24,7 @@ public sealed interface ChangeRequest {
     record ConfigureTopic(SettingDiff<String> diff) implements ChangeRequest {}
 
     /** @param startIn the topic whose backlog a new queue shows before its first worker */
-    record ConfigureQueue(SettingDiff<String> diff, Optional<String> startIn) implements ChangeRequest {}
+    record ConfigureQueue(SettingDiff<String> diff, List<String> startIn) implements ChangeRequest {}
 
     record ConfigureQuota(ClientQuotaEntity entity, SettingDiff<Double> diff) implements ChangeRequest {}
 

@@ -6,6 +6,7 @@ import io.millrace.cli.group.QueueSetup;
 import io.millrace.insight.verdict.QueueRetention;
 import io.millrace.insight.verdict.QueueRetention.TopicLimits;
 import io.millrace.metadata.config.keys.BrokerShareGroupKeys;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -40,26 +41,31 @@ final class QueuePlanner {
                     new ResourceId(Section.QUEUES, name),
                     "",
                     "its settings, so that failed jobs are dropped",
-                    new ChangeRequest.ConfigureQueue(diff, Optional.empty()));
+                    new ChangeRequest.ConfigureQueue(diff, List.of()));
         }
         draft.wanted.queues().forEach((name, queue) -> plan(new ResourceId(Section.QUEUES, name), queue));
         remaining.putAll(draft.wanted.queues());
         return remaining.values().stream()
-                .flatMap(queue -> Stream.concat(queue.topic().stream(), queue.deadLetters().stream()))
+                .flatMap(queue -> Stream.concat(queue.knownTopics(), queue.deadLetters().stream()))
                 .collect(Collectors.toSet());
     }
 
     private void plan(ResourceId id, QueueSpec wanted) {
-        wanted.topic()
+        wanted.knownTopics()
                 .filter(topic -> configAfter(topic).isEmpty())
-                .ifPresent(topic -> draft.problem(id, "Its topic " + topic + " does not exist. Add it to 'topics'."));
+                .forEach(topic -> draft.problem(id, "Its topic " + topic + " does not exist. Add it to 'topics'."));
         QueueSpec present = draft.present.queues().getOrDefault(id.name(), new QueueSpec(Optional.empty(), Map.of()));
         if (present.config().isEmpty() && wanted.deadLetters().isPresent()) {
-            wanted.topic().flatMap(this::limits).stream()
+            if (wanted.topics().isEmpty() && QueueSetup.startsAtBeginning(wanted.config())) {
+                draft.problem(
+                        id,
+                        "A new queue needs the topic of its jobs, or retention would delete them before the first worker"
+                                + " connects. Add 'topic: NAME', or 'topic: []' to accept that.");
+            }
+            limits(wanted)
                     .flatMap(jobs -> QueueRetention.ofJobs(id.name(), wanted.config(), jobs, 0).stream())
                     .forEach(risk -> draft.problem(
-                            id,
-                            risk.finding() + " Change the topic, or leave out the queue's 'topic' to accept that."));
+                            id, risk.finding() + " Change the topic, or give the queue 'topic: []' to accept that."));
         }
         boolean keepsLetters = present.deadLetters().equals(wanted.deadLetters());
         wanted.deadLetters().ifPresent(letters -> planLetters(id, wanted, letters, keepsLetters));
@@ -76,7 +82,10 @@ final class QueuePlanner {
                     diff.text(present.config()),
                     removal,
                     new ChangeRequest.ConfigureQueue(
-                            diff, wanted.topic().filter(_ -> isNew && QueueSetup.startsAtBeginning(wanted.config()))));
+                            diff,
+                            wanted.knownTopics()
+                                    .filter(_ -> isNew && QueueSetup.startsAtBeginning(wanted.config()))
+                                    .toList()));
         }
     }
 
@@ -88,7 +97,7 @@ final class QueuePlanner {
         Optional<Map<String, String>> config = configAfter(letters);
         if (!isUnchanged
                 && (!QueueSetup.allowsLetterTopic(letters, prefix)
-                        || queue.topic().equals(Optional.of(letters)))) {
+                        || queue.knownTopics().anyMatch(letters::equals))) {
             draft.problem(
                     id,
                     "'" + letters
@@ -101,7 +110,8 @@ final class QueuePlanner {
                         new TopicSpec(
                                 Resources.UNSET,
                                 Resources.UNSET,
-                                QueueSetup.letterConfig(queue.topic().flatMap(this::limits))));
+                                QueueSetup.letterConfig(
+                                        limits(queue).max(Comparator.comparingLong(TopicLimits::keptMs)))));
             }
         } else if (config.filter(this::takesLetters).isEmpty() && !created.contains(letters)) {
             String text = "Dead letters need the topic " + letters + " with " + QueueSetup.ENABLE
@@ -120,6 +130,10 @@ final class QueuePlanner {
                 && !topics.effective(config, TopicConfig.CLEANUP_POLICY_CONFIG)
                         .orElse("")
                         .contains(TopicConfig.CLEANUP_POLICY_COMPACT);
+    }
+
+    private Stream<TopicLimits> limits(QueueSpec queue) {
+        return queue.knownTopics().flatMap(topic -> limits(topic).stream());
     }
 
     private Optional<TopicLimits> limits(String topic) {

@@ -66,10 +66,14 @@ public record Resources(
     public record TopicSpec(int partitions, int replicas, Map<String, String> config) {}
 
     /**
-     * @param topic that of the jobs. Only files name one
+     * @param topics those of the jobs. Absent if a file leaves them out, or the user may not see them
      * @param config the group's own settings
      */
-    public record QueueSpec(Optional<String> topic, Map<String, String> config) {
+    public record QueueSpec(Optional<List<String>> topics, Map<String, String> config) {
+        public Stream<String> knownTopics() {
+            return topics.stream().flatMap(List::stream);
+        }
+
         public Optional<String> deadLetters() {
             return Optional.ofNullable(config.get(GroupConfigs.DEAD_LETTER_TOPIC));
         }

@@ -45,7 +45,7 @@ final class ActiveShard<C, R> {
     private final UndoLog undo;
     private final ShardLimits limits;
     private final StateBudget budget;
-    private final TeamShares teams;
+    private final OwnerLimits owners;
     private final Timers<C> timers = new Timers<>();
 
     /** Batches that are not committed, oldest first. While {@link #appending}, the first takes no more records. */
@@ -67,15 +67,16 @@ final class ActiveShard<C, R> {
             CoordinatorShard<C, R> shard,
             UndoLog undo,
             ShardLimits limits,
-            TeamShares teams) {
+            StateBudget budget,
+            OwnerLimits owners) {
         this.name = name;
         this.factory = factory;
         this.shard = shard;
         this.undo = undo;
         this.limits = limits;
-        this.budget = teams.budget();
-        this.teams = teams;
-        teams.add(undo.owners());
+        this.budget = budget;
+        this.owners = owners;
+        owners.add(undo.owners());
         countState();
     }
 
@@ -170,7 +171,7 @@ final class ActiveShard<C, R> {
     private Errors admitOwner(Admission admission, int ownersBefore) {
         return undo.lastOwner()
                 .filter(_ -> undo.heapBytes() > countedBytes)
-                .map(owner -> teams.admit(owner, undo.owners().names() > ownersBefore, admission))
+                .map(owner -> owners.admit(owner, undo.owners().names() > ownersBefore, admission))
                 .orElse(Errors.NONE);
     }
 
@@ -353,7 +354,7 @@ final class ActiveShard<C, R> {
     /** Fails all requests that have no reply yet, and gives the shard's part of the budget back. */
     void close(Errors error) {
         budget.add(-countedBytes);
-        teams.remove(undo.owners());
+        owners.remove(undo.owners());
         countedBytes = 0;
         List<ReplyHandle<?>> remaining = new ArrayList<>(unanswered);
         unanswered.clear();

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  * @param timer wakes shards for their next timer
  * @param workers a small pool on which shards execute commands, without blocking
  * @param loader executes loads, which read from disk and may block
- * @param teams the heap for the state of all shards, and the limits of teams in it
+ * @param budget the heap for the state of all shards
  */
 public record ShardEnvironment(
         ShardLog log,
@@ -19,22 +19,19 @@ public record ShardEnvironment(
         WakeTimer timer,
         Executor workers,
         Executor loader,
-        TeamShares teams) {
+        StateBudget budget,
+        OwnerLimits owners) {
     /** Creates an environment without a limit of the state. */
     public ShardEnvironment(
             ShardLog log, Supplier<Timestamps> clock, WakeTimer timer, Executor workers, Executor loader) {
-        this(log, clock, timer, workers, loader, TeamShares.withoutLimits(StateBudget.unlimited(StateKind.GROUPS)));
-    }
-
-    public StateBudget budget() {
-        return teams.budget();
+        this(log, clock, timer, workers, loader, StateBudget.unlimited(StateKind.GROUPS), OwnerLimits.NONE);
     }
 
     public ShardEnvironment limitedBy(StateBudget limit) {
-        return limitedBy(TeamShares.withoutLimits(limit));
+        return limitedBy(limit, OwnerLimits.NONE);
     }
 
-    public ShardEnvironment limitedBy(TeamShares limits) {
-        return new ShardEnvironment(log, clock, timer, workers, loader, limits);
+    public ShardEnvironment limitedBy(StateBudget limit, OwnerLimits limits) {
+        return new ShardEnvironment(log, clock, timer, workers, loader, limit, limits);
     }
 }

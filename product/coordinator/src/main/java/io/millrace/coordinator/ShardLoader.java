@@ -107,10 +107,10 @@ final class ShardLoader<C, R> {
     }
 
     /** The loaded shard, ready for commands. */
-    ActiveShard<C, R> activate(ShardLimits limits, TeamShares teams) {
+    ActiveShard<C, R> activate(ShardLimits limits, ShardEnvironment environment) {
         if (hasLostRecords) {
             shard.recordsLost();
         }
-        return new ActiveShard<>(name, factory, shard, undo, limits, teams);
+        return new ActiveShard<>(name, factory, shard, undo, limits, environment.budget(), environment.owners());
     }
 }

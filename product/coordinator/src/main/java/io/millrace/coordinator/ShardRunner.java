@@ -286,7 +286,7 @@ final class ShardRunner<C, R> {
             loadLater(leaderEpoch);
             return;
         }
-        ActiveShard<C, R> shard = finished.activate(limits, environment.teams());
+        ActiveShard<C, R> shard = finished.activate(limits, environment);
         activeShard = shard;
         shard.execute(factory.loadedCommand(), now());
         commandsAfterLoad.forEach(command -> shard.execute(command, now()));

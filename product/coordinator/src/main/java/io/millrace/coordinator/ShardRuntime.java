@@ -16,14 +16,14 @@ import org.apache.kafka.common.utils.Utils;
  */
 public final class ShardRuntime<C, R> implements AutoCloseable {
     private final IntFunction<ShardRunner<C, R>> newShard;
-    private final TeamShares teams;
+    private final OwnerLimits owners;
     private final Set<Integer> ledShards = ConcurrentHashMap.newKeySet();
     private volatile List<ShardRunner<C, R>> shards = List.of();
 
     /** @param shards number of partitions that the internal topic has or will be created with */
     public ShardRuntime(
             int shards, CoordinatorShardFactory<C, R> factory, ShardEnvironment environment, ShardLimits limits) {
-        teams = environment.teams();
+        owners = environment.owners();
         newShard = id -> new ShardRunner<>(id, factory, environment, limits);
         resize(shards);
     }
@@ -41,8 +41,8 @@ public final class ShardRuntime<C, R> implements AutoCloseable {
         ledShards.removeIf(shard -> shard >= count);
     }
 
-    public TeamShares teams() {
-        return teams;
+    public OwnerLimits owners() {
+        return owners;
     }
 
     public int shards() {

@@ -1,6 +1,5 @@
 package io.millrace.coordinator;
 
-import io.millrace.coordinator.team.OwnerSizes;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -25,7 +25,7 @@ public final class UndoMap<K, V> {
         this(undo, heapBytes, _ -> null);
     }
 
-    /** @param owner names the group or transactional id for which an entry counts in the limits of teams */
+    /** @param owner names the group or transactional id for which an entry counts in the {@link OwnerLimits} */
     public UndoMap(UndoLog undo, ToLongBiFunction<K, V> heapBytes, Function<K, @Nullable String> owner) {
         this.owner = owner;
         this.undo = undo;

@@ -15,7 +15,6 @@ import io.millrace.coordinator.group.GroupCoordinator;
 import io.millrace.coordinator.group.consumer.ConsumerGroupConfig;
 import io.millrace.coordinator.group.consumer.GroupContextSource;
 import io.millrace.coordinator.group.shard.GroupCoordinatorService;
-import io.millrace.coordinator.share.ShareCoordinator;
 import io.millrace.coordinator.share.ShareStateStore;
 import io.millrace.coordinator.transaction.TransactionCoordinator;
 import io.millrace.coordinator.transaction.TransactionCoordinatorService;
@@ -31,6 +30,7 @@ import io.millrace.queues.share.DeadLetterCounts;
 import io.millrace.queues.share.ShareEnvironment;
 import io.millrace.queues.share.ShareGroupSettings;
 import io.millrace.queues.share.ShareStateClient;
+import io.millrace.queues.state.ShareCoordinator;
 import io.millrace.registry.route.LazyRegistry;
 import io.millrace.registry.state.RegistryCoordinator;
 import io.millrace.replication.Replicas;
@@ -172,9 +172,10 @@ final class CoordinatorSetup {
         return opened.add(new LazyRegistry(
                 () -> new RegistryCoordinator(
                         log.topic(),
-                        threads.environment(log).limitedBy(teams.shares(StateKind.SCHEMAS)),
+                        threads.environment(log).limitedBy(memory.budget(StateKind.SCHEMAS)),
                         new ShardLimits(
-                                GroupConfig.DEFAULTS.maxWaitingRequests(), () -> SchemasTopicRules.MESSAGE_BYTES_MAX)),
+                                GroupConfig.DEFAULTS.maxWaitingRequests(), () -> SchemasTopicRules.MESSAGE_BYTES_MAX),
+                        metadata::image),
                 quotas,
                 () -> ReadOnly.schemas(metadata.image())));
     }
@@ -186,7 +187,7 @@ final class CoordinatorSetup {
 
     private ShardEnvironment environment(InternalTopicLog log, StateKind kind) {
         metadata.subscribe(new FailoverReserve(brokerId, log.topic(), memory.budget(kind)));
-        return threads.environment(log).limitedBy(teams.shares(kind));
+        return threads.environment(log).limitedBy(memory.budget(kind), teams.shares(kind));
     }
 
     private IntSupplier maxMessageBytes(String topic) {

@@ -1,9 +1,9 @@
 package io.millrace.server;
 
 import io.millrace.remote.RemoteSettings;
-import io.millrace.remote.history.HistorySettings;
 import io.millrace.remote.store.StoreLocation;
 import io.millrace.remote.verify.CheckSettings;
+import io.millrace.restore.history.HistorySettings;
 import io.millrace.server.BrokerKeyEffects.Effect;
 import java.util.HashMap;
 import java.util.Map;

@@ -3,7 +3,6 @@ package io.millrace.teams;
 import com.google.common.base.Suppliers;
 import io.millrace.api.teams.TeamsReport;
 import io.millrace.broker.memory.BrokerMemory;
-import io.millrace.coordinator.TeamShares;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.team.TeamLimits;

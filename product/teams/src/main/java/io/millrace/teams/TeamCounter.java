@@ -3,7 +3,6 @@ package io.millrace.teams;
 import io.millrace.api.teams.TeamsReport;
 import io.millrace.broker.api.produce.StorageLimit;
 import io.millrace.broker.memory.BrokerMemory;
-import io.millrace.coordinator.TeamShares;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
@@ -68,8 +67,7 @@ public final class TeamCounter implements MetadataLog.ImageListener, StorageLimi
         Map.of(
                         StateKind.GROUPS, TeamLimits.GROUPS,
                         StateKind.SHARE_STATE, TeamLimits.GROUPS,
-                        StateKind.TRANSACTIONS, TeamLimits.TRANSACTIONAL_IDS,
-                        StateKind.SCHEMAS, TeamLimits.SUBJECTS)
+                        StateKind.TRANSACTIONS, TeamLimits.TRANSACTIONAL_IDS)
                 .forEach((kind, key) -> shares.put(kind, new TeamShares(memory.budget(kind), key, cluster)));
     }
 
@@ -78,7 +76,6 @@ public final class TeamCounter implements MetadataLog.ImageListener, StorageLimi
         return Objects.requireNonNull(shares.get(kind));
     }
 
-    /** The registry is not among them, because one broker has all its names. */
     List<TeamShares> coordinators() {
         return List.of(shares(StateKind.GROUPS), shares(StateKind.TRANSACTIONS), shares(StateKind.SHARE_STATE));
     }

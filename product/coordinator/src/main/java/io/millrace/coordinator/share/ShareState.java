@@ -39,7 +39,7 @@ public record ShareState(
     }
 
     /** The state with which a new leader of the partition starts. */
-    ShareState forNewLeader(int newLeaderEpoch, long nowMs) {
+    public ShareState forNewLeader(int newLeaderEpoch, long nowMs) {
         List<StateBatch> next = new ArrayList<>();
         batches.forEach(batch -> StateBatch.append(next, batch.forNewLeader()));
         return new ShareState(
@@ -55,7 +55,7 @@ public record ShareState(
     }
 
     /** Forgets the state of all records, because a redrive has moved some of them back. */
-    ShareState clearedFor(Redrives next) {
+    public ShareState clearedFor(Redrives next) {
         return new ShareState(
                 snapshotEpoch, stateEpoch, leaderEpoch, NO_OFFSET, 0, createdMs, writtenMs, List.of(), next);
     }
@@ -64,7 +64,7 @@ public record ShareState(
      * Merges newer batches into the state. The newer ones apply where they overlap, but no record returns to an earlier state and
      * the start offset does not move back: the broker may have sent a write again, and the first one arrives last.
      */
-    ShareState merge(
+    public ShareState merge(
             int newLeaderEpoch, long newStartOffset, int newFinishedCount, List<StateBatch> newer, long nowMs) {
         long start = Math.max(startOffset, newStartOffset);
         List<StateBatch> sorted = new ArrayList<>(newer);

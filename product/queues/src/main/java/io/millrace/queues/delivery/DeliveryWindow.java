@@ -1,12 +1,11 @@
 package io.millrace.queues.delivery;
 
-import io.millrace.coordinator.share.OffsetRanges;
-import io.millrace.coordinator.share.OffsetRanges.Range;
 import io.millrace.queues.delivery.Delivery.Acquired;
 import io.millrace.queues.delivery.Delivery.Available;
 import io.millrace.queues.delivery.Delivery.Held;
 import io.millrace.queues.delivery.Delivery.Undeliverable;
 import io.millrace.queues.delivery.Delivery.Waiting;
+import io.millrace.queues.delivery.OffsetRanges.Range;
 import java.util.Collection;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.millrace.queues.delivery;
 
-import io.millrace.coordinator.share.OffsetRanges.Range;
 import io.millrace.queues.delivery.Delivery.Available;
+import io.millrace.queues.delivery.OffsetRanges.Range;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

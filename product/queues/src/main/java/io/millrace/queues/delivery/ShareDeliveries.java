@@ -2,11 +2,11 @@ package io.millrace.queues.delivery;
 
 import io.millrace.api.queues.ShareWaits;
 import io.millrace.coordinator.Timestamps;
-import io.millrace.coordinator.share.OffsetRanges.Range;
 import io.millrace.coordinator.share.StateBatch;
 import io.millrace.queues.delivery.Delivery.Acquired;
 import io.millrace.queues.delivery.Delivery.Available;
 import io.millrace.queues.delivery.Delivery.Undeliverable;
+import io.millrace.queues.delivery.OffsetRanges.Range;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;

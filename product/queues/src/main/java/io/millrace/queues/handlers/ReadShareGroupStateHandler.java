@@ -5,7 +5,7 @@ import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareStateRequest;
 import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.coordinator.share.ShareStateStore;
-import io.millrace.coordinator.share.ShareStateTags;
+import io.millrace.queues.state.ShareStateTags;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateRequestData.PartitionData;

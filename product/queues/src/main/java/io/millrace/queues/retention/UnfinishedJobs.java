@@ -3,7 +3,6 @@ package io.millrace.queues.retention;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.broker.api.Futures;
-import io.millrace.coordinator.share.FirstUnfinishedJob;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
@@ -12,6 +11,7 @@ import io.millrace.protocol.ErrorMapping;
 import io.millrace.protocol.OperationTransport;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.queues.redrive.FindGivenUpJobsOperation;
+import io.millrace.queues.state.FirstUnfinishedJob;
 import io.millrace.storage.LogStore.RetentionHold;
 import java.util.HashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.millrace.queues.share;
 
-import io.millrace.coordinator.share.OffsetRanges;
-import io.millrace.coordinator.share.OffsetRanges.Range;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.records.LoadedBatch;
 import io.millrace.protocol.records.RecordStream;
 import io.millrace.queues.delivery.AcquiredRange;
+import io.millrace.queues.delivery.OffsetRanges;
+import io.millrace.queues.delivery.OffsetRanges.Range;
 import io.millrace.queues.share.SliceBatches.Batch;
 import io.millrace.storage.LogSlice;
 import java.io.ByteArrayOutputStream;

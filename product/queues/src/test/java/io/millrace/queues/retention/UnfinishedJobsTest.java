@@ -3,7 +3,6 @@ package io.millrace.queues.retention;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.TestCluster;
-import io.millrace.coordinator.share.FirstUnfinishedJob;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.config.keys.GroupConfigs;
@@ -12,6 +11,7 @@ import io.millrace.protocol.operation.OperationCall;
 import io.millrace.protocol.operation.OperationReply;
 import io.millrace.protocol.operation.RecordJson;
 import io.millrace.queues.redrive.FindGivenUpJobsOperation;
+import io.millrace.queues.state.FirstUnfinishedJob;
 import io.millrace.storage.LogStore.RetentionHold;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -7,6 +7,7 @@ import io.millrace.coordinator.ShardLimits;
 import io.millrace.coordinator.ShardRuntime;
 import io.millrace.coordinator.ShardedCoordinator;
 import io.millrace.coordinator.UndoLog;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.registry.state.RegistryShard.Command;
 import io.millrace.registry.state.RegistryShard.Outcome;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -26,13 +28,16 @@ public final class RegistryCoordinator extends ShardedCoordinator implements Reg
 
     private final String topic;
     private final StateBudget budget;
+    private final Supplier<ClusterImage> image;
     private final ShardRuntime<Command, RegistryRecord> runtime;
     private volatile Counts counts = NONE;
 
     /** Both include soft-deleted ones. */
     public record Counts(int schemas, int subjects) {}
 
-    public RegistryCoordinator(String topic, ShardEnvironment environment, ShardLimits limits) {
+    public RegistryCoordinator(
+            String topic, ShardEnvironment environment, ShardLimits limits, Supplier<ClusterImage> image) {
+        this.image = image;
         this.topic = topic;
         this.budget = environment.budget();
         this.runtime = new ShardRuntime<>(1, new Factory(), environment, limits);
@@ -47,7 +52,9 @@ public final class RegistryCoordinator extends ShardedCoordinator implements Reg
         @Override
         public RegistryShard create(int shard, UndoLog undo) {
             return new RegistryShard(
-                    undo, runtime.teams(), state -> counts = new Counts(state.schemaCount(), state.subjectCount()));
+                    undo,
+                    new TeamSubjects(image, budget),
+                    state -> counts = new Counts(state.schemaCount(), state.subjectCount()));
         }
 
         @Override

@@ -5,7 +5,6 @@ import io.millrace.coordinator.CoordinatorResult;
 import io.millrace.coordinator.CoordinatorShard;
 import io.millrace.coordinator.Reply;
 import io.millrace.coordinator.ReplyHandle;
-import io.millrace.coordinator.TeamShares;
 import io.millrace.coordinator.Timer;
 import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.UndoLog;
@@ -29,7 +28,7 @@ final class RegistryShard implements CoordinatorShard<RegistryShard.Command, Reg
 
     private final UndoMap<String, RegistryState> current;
     private final Consumer<RegistryState> onCommitted;
-    private final TeamShares teams;
+    private final TeamSubjects teams;
 
     /** Whether the load has found offsets without records after the last {@link Counters}. */
     private boolean mayHaveLostIds;
@@ -52,7 +51,7 @@ final class RegistryShard implements CoordinatorShard<RegistryShard.Command, Reg
     }
 
     /** @param onCommitted gets the state after the load and after each write */
-    RegistryShard(UndoLog undo, TeamShares teams, Consumer<RegistryState> onCommitted) {
+    RegistryShard(UndoLog undo, TeamSubjects teams, Consumer<RegistryState> onCommitted) {
         this.teams = teams;
         this.current = new UndoMap<>(undo, (_, state) -> state.heapBytes());
         this.onCommitted = onCommitted;
@@ -81,7 +80,7 @@ final class RegistryShard implements CoordinatorShard<RegistryShard.Command, Reg
         Written<T> written;
         try {
             written = new Written<>(command.function().apply(changes), !changes.isEmpty());
-            TeamSubjects.check(state(), changes, teams);
+            teams.check(state(), changes);
         } catch (RegistryException e) {
             return CoordinatorResult.reply(new Reply<>(command.reply(), Outcome.failed(e)));
         }

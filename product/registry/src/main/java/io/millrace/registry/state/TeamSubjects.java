@@ -1,22 +1,22 @@
 package io.millrace.registry.state;
 
-import io.millrace.coordinator.TeamShares;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.team.TeamLimits;
+import io.millrace.protocol.state.StateBudget;
 import io.millrace.registry.state.RegistryRecord.ConfigSet;
 import io.millrace.registry.state.RegistryRecord.ModeSet;
 import io.millrace.registry.state.RegistryRecord.VersionSet;
 import java.util.Optional;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Refuses writes that would exceed the {@link TeamLimits} of a subject. Soft-deleted subjects count, because they stay in memory. */
-final class TeamSubjects {
+record TeamSubjects(Supplier<ClusterImage> image, StateBudget budget) {
     private static final String REMEDY = "Delete unused subjects or versions with 'millrace schema delete --permanent'";
 
-    private TeamSubjects() {}
-
     /** @throws RegistryException if the changes exceed a limit */
-    static void check(RegistryState before, Changes changes, TeamShares teams) {
+    void check(RegistryState before, Changes changes) {
         RegistryState after = changes.state();
         if (after.heapBytes() <= before.heapBytes() && after.subjectCount() <= before.subjectCount()) {
             return;
@@ -24,11 +24,11 @@ final class TeamSubjects {
         changes.records().stream()
                 .flatMap(record -> addedTo(record).stream())
                 .distinct()
-                .flatMap(subject -> teams.limitsOfSubject(subject).stream())
+                .flatMap(subject -> TeamLimits.forTopic(image.get(), subject).stream())
                 .distinct()
                 .forEach(team -> {
                     checkCount(before, after, team);
-                    checkMemory(before, after, team, teams.budget().limitBytes());
+                    checkMemory(before, after, team);
                 });
     }
 
@@ -52,7 +52,8 @@ final class TeamSubjects {
         }
     }
 
-    private static void checkMemory(RegistryState before, RegistryState after, TeamLimits team, long budgetBytes) {
+    private void checkMemory(RegistryState before, RegistryState after, TeamLimits team) {
+        long budgetBytes = budget.limitBytes();
         LongPredicate isAllowed =
                 bytes -> team.allowsMemory(TeamLimits.SUBJECTS, bytes, after.heapBytes(), budgetBytes);
         if (isAllowed.test(after.heapBytes())) {

@@ -6,6 +6,7 @@ import io.millrace.coordinator.ShardLimits;
 import io.millrace.coordinator.ShardLog;
 import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.WakeTimer;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.registry.state.RegistryCoordinator;
@@ -58,7 +59,8 @@ final class FaultyLog implements ShardLog, AutoCloseable {
         ShardEnvironment environment = new ShardEnvironment(
                         this, () -> new Timestamps(1, 1), atOnce, Runnable::run, Runnable::run)
                 .limitedBy(budget);
-        coordinator = new RegistryCoordinator("schemas", environment, new ShardLimits(100, () -> batchBytesMax));
+        coordinator = new RegistryCoordinator(
+                "schemas", environment, new ShardLimits(100, () -> batchBytesMax), () -> ClusterImage.EMPTY);
         api = new RegistryApi(coordinator, Optional::empty);
         coordinator.onElection(0, 0);
     }

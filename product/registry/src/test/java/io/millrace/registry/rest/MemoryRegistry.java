@@ -7,6 +7,7 @@ import io.millrace.coordinator.ShardLog;
 import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryResponse;
 import io.millrace.formats.registry.RegistryTransport;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.registry.state.RegistryCoordinator;
 import io.millrace.storage.TransactionVerificationState;
 import java.nio.ByteBuffer;
@@ -29,7 +30,10 @@ public final class MemoryRegistry implements RegistryTransport, AutoCloseable {
         ShardEnvironment direct =
                 new ShardEnvironment(threaded.log(), threaded.clock(), threaded.timer(), Runnable::run, Runnable::run);
         coordinator = new RegistryCoordinator(
-                "memory", direct, new ShardLimits(PENDING_COMMANDS_MAX, () -> RegistryApi.REQUEST_CHARS_MAX));
+                "memory",
+                direct,
+                new ShardLimits(PENDING_COMMANDS_MAX, () -> RegistryApi.REQUEST_CHARS_MAX),
+                () -> ClusterImage.EMPTY);
         coordinator.onElection(0, 0);
         api = new RegistryApi(coordinator, Optional::empty);
     }

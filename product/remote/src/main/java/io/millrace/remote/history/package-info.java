@@ -1,4 +1,4 @@
-/** Deletes old restore points, erases deleted topics from kept ones, and detects points that the cluster has not taken. */
+/** Detects restore points in the cluster's folder that the cluster has not taken, which stop all deletions there. */
 @NullMarked
 package io.millrace.remote.history;
 

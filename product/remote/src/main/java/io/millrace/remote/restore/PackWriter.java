@@ -52,7 +52,7 @@ public final class PackWriter {
     }
 
     /** Returns where the bytes are after {@link #finish}. */
-    ObjectRange add(byte[] bytes) throws IOException {
+    public ObjectRange add(byte[] bytes) throws IOException {
         if (parts.isEmpty()) {
             key = newKey.get();
             parts.add(HEADER);

@@ -446,6 +446,6 @@ public final class GroupCoordinatorService extends ShardedCoordinator implements
     }
 
     private @Nullable String explain(String groupId, Errors error) {
-        return router.runtime().teams().explain(groupId, error);
+        return router.runtime().owners().explain(groupId, error);
     }
 }

@@ -1,4 +1,4 @@
-package io.millrace.coordinator.share;
+package io.millrace.queues.state;
 
 import io.millrace.coordinator.Admission;
 import io.millrace.coordinator.CoordinatorResult;
@@ -9,11 +9,16 @@ import io.millrace.coordinator.Timer;
 import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.UndoLog;
 import io.millrace.coordinator.UndoMap;
-import io.millrace.coordinator.share.ShareStateCommand.DeleteUnknownTopics;
-import io.millrace.coordinator.share.ShareStateCommand.Serve;
+import io.millrace.coordinator.share.Redrives;
+import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.coordinator.share.ShareState;
+import io.millrace.coordinator.share.ShareStateRequest;
+import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.state.HeapSizes;
 import io.millrace.protocol.state.StateBudget.Priority;
+import io.millrace.queues.state.ShareStateCommand.DeleteUnknownTopics;
+import io.millrace.queues.state.ShareStateCommand.Serve;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

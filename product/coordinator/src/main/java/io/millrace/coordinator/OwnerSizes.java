@@ -1,4 +1,4 @@
-package io.millrace.coordinator.team;
+package io.millrace.coordinator;
 
 import java.util.BitSet;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package io.millrace.remote.restore;
+package io.millrace.restore.history;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,7 +14,16 @@ import io.millrace.metadata.command.CommandProcessor;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.StaticConfig;
 import io.millrace.metadata.remote.RestorePoints.KeptPoint;
-import io.millrace.remote.history.PointCleanup;
+import io.millrace.remote.restore.PackWriter;
+import io.millrace.remote.restore.PointKeys;
+import io.millrace.remote.restore.PointStore;
+import io.millrace.remote.restore.PointSummary;
+import io.millrace.remote.restore.RestorePoint;
+import io.millrace.remote.restore.SavedMetadata;
+import io.millrace.remote.restore.SavedPartition;
+import io.millrace.remote.restore.SavedSchemas;
+import io.millrace.remote.restore.StoredPoint;
+import io.millrace.remote.restore.TailChunk;
 import io.millrace.remote.store.FaultyObjectStore;
 import io.millrace.remote.store.MemoryObjectStore;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.millrace.coordinator.team;
+package io.millrace.teams;
 
 /**
  * Decides whether one broker may add a group or transactional id within a limit for the whole cluster. Each broker claims a part of
@@ -8,8 +8,8 @@ package io.millrace.coordinator.team;
  * @param own those on this broker at that time
  * @param claim the number of names that this broker may have
  */
-public record NameAllowance(long others, long own, long claim) {
-    public enum Verdict {
+record NameAllowance(long others, long own, long claim) {
+    enum Verdict {
         ADMIT,
         REFUSE,
         /** The brokers have to count again first. */
@@ -22,8 +22,7 @@ public record NameAllowance(long others, long own, long claim) {
      * @param othersClaimed the sum of the claims of the other brokers
      * @param isWanted whether a client is waiting for a name on this broker
      */
-    public static NameAllowance claim(
-            long limit, long others, long othersClaimed, long own, int brokers, boolean isWanted) {
+    static NameAllowance claim(long limit, long others, long othersClaimed, long own, int brokers, boolean isWanted) {
         long free = Math.max(0, limit - othersClaimed - own);
         return new NameAllowance(others, own, own + Math.max(free / brokers, isWanted ? Math.min(1, free) : 0));
     }
@@ -33,7 +32,7 @@ public record NameAllowance(long others, long own, long claim) {
      *
      * @param present the names that this broker has without the new one
      */
-    public Verdict decide(long limit, long present) {
+    Verdict decide(long limit, long present) {
         if (present < claim && others + present < limit) {
             return Verdict.ADMIT;
         }

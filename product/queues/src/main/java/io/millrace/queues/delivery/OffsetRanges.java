@@ -1,4 +1,4 @@
-package io.millrace.coordinator.share;
+package io.millrace.queues.delivery;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,8 +1,12 @@
-package io.millrace.coordinator.share;
+package io.millrace.queues.state;
 
 import io.millrace.coordinator.CoordinatorShardFactory.KeyValue;
 import io.millrace.coordinator.record.RecordFieldReader;
 import io.millrace.coordinator.record.RecordFieldWriter;
+import io.millrace.coordinator.share.Redrives;
+import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.coordinator.share.ShareState;
+import io.millrace.coordinator.share.StateBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
-package io.millrace.coordinator.share;
+package io.millrace.queues.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordinator.ModelSeeds;
-import io.millrace.coordinator.share.OffsetRanges.Range;
+import io.millrace.queues.delivery.OffsetRanges.Range;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;

@@ -1,4 +1,4 @@
-package io.millrace.coordinator.share;
+package io.millrace.queues.state;
 
 import io.millrace.coordinator.CoordinatorShardFactory;
 import io.millrace.coordinator.EncodedRecord;
@@ -8,6 +8,9 @@ import io.millrace.coordinator.ShardRouter.ShardList;
 import io.millrace.coordinator.ShardRuntime;
 import io.millrace.coordinator.ShardedCoordinator;
 import io.millrace.coordinator.UndoLog;
+import io.millrace.coordinator.share.ShareStateRequest;
+import io.millrace.coordinator.share.ShareStateResult;
+import io.millrace.coordinator.share.ShareStateStore;
 import io.millrace.metadata.ClusterImage;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,7 +1,9 @@
-package io.millrace.coordinator.share;
+package io.millrace.queues.state;
 
 import io.millrace.coordinator.record.RecordFieldReader;
 import io.millrace.coordinator.record.RecordFieldWriter;
+import io.millrace.coordinator.share.Redrives;
+import io.millrace.coordinator.share.StateBatch;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Message;

@@ -1,5 +1,8 @@
-package io.millrace.coordinator.share;
+package io.millrace.queues.state;
 
+import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.coordinator.share.ShareState;
+import io.millrace.coordinator.share.StateBatch;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import java.util.Map;
 import java.util.Optional;

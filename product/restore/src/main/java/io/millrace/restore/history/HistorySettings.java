@@ -1,4 +1,4 @@
-package io.millrace.remote.history;
+package io.millrace.restore.history;
 
 import io.millrace.metadata.config.keys.BrokerRemoteKeys;
 import io.millrace.metadata.config.keys.ConfigValues;

@@ -1,13 +1,14 @@
-package io.millrace.coordinator;
+package io.millrace.teams;
 
-import io.millrace.coordinator.team.NameAllowance;
-import io.millrace.coordinator.team.NameAllowance.Verdict;
-import io.millrace.coordinator.team.OwnerSizes;
+import io.millrace.coordinator.Admission;
+import io.millrace.coordinator.OwnerLimits;
+import io.millrace.coordinator.OwnerSizes;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.team.TeamLimits;
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.protocol.state.StateBudget.Priority;
 import io.millrace.protocol.state.StateKind;
+import io.millrace.teams.NameAllowance.Verdict;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Enforces the {@link TeamLimits} in one coordinator of this broker: the number of groups or transactional ids in the cluster, and the
  * share of the coordinator's memory budget. It never removes state. Safe for any thread.
  */
-public final class TeamShares {
+public final class TeamShares implements OwnerLimits {
     private static final Logger LOG = LoggerFactory.getLogger(TeamShares.class);
 
     /** Time for which a name is kept free for a client that was told to retry. */
@@ -44,12 +45,12 @@ public final class TeamShares {
      * @param recount asks for a call of {@link #counted} soon, without blocking
      * @param steadyMs a monotonic clock
      */
-    public record Cluster(Supplier<ClusterImage> image, Runnable recount, LongSupplier steadyMs) {}
+    record Cluster(Supplier<ClusterImage> image, Runnable recount, LongSupplier steadyMs) {}
 
     /** @param claimed the names, and those that may be added without a further count */
-    public record Count(long names, long claimed) {}
+    record Count(long names, long claimed) {}
 
-    public record Refusal(String message, long agoMs) {}
+    record Refusal(String message, long agoMs) {}
 
     /** Guarded by its own lock. */
     private static final class Team {
@@ -62,52 +63,41 @@ public final class TeamShares {
     }
 
     /** @param key the limit of the names in this budget */
-    public TeamShares(StateBudget budget, String key, Cluster cluster) {
+    TeamShares(StateBudget budget, String key, Cluster cluster) {
         this.budget = budget;
         this.key = key;
         this.cluster = cluster;
     }
 
-    public static TeamShares withoutLimits(StateBudget budget) {
-        return new TeamShares(budget, TeamLimits.GROUPS, new Cluster(() -> ClusterImage.EMPTY, () -> {}, () -> 0));
-    }
-
-    public StateBudget budget() {
+    StateBudget budget() {
         return budget;
     }
 
-    public String key() {
+    String key() {
         return key;
     }
 
     /** Whether the number of names is limited here. The delivery state of share groups has the names of the group coordinator. */
-    public boolean countsNames() {
+    boolean countsNames() {
         return budget.kind() != StateKind.SHARE_STATE;
-    }
-
-    public List<TeamLimits> limitsOfSubject(String subject) {
-        return TeamLimits.forTopic(cluster.image().get(), subject);
     }
 
     private List<TeamLimits> limitsOf(String name) {
         return TeamLimits.forName(cluster.image().get(), name);
     }
 
-    void add(OwnerSizes shard) {
+    @Override
+    public void add(OwnerSizes shard) {
         shards.add(shard);
     }
 
-    void remove(OwnerSizes shard) {
+    @Override
+    public void remove(OwnerSizes shard) {
         shards.remove(shard);
     }
 
-    /**
-     * Judges a command that has made the state of one owner grow. Its changes are replayed already, so two shards cannot take the same
-     * room.
-     *
-     * @return the reply to a command that has to be undone, and otherwise NONE
-     */
-    Errors admit(String owner, boolean isNew, Admission admission) {
+    @Override
+    public Errors admit(String owner, boolean isNew, Admission admission) {
         for (TeamLimits limits : limitsOf(owner)) {
             Errors error = isNew && countsNames() && limits.has(key) ? admitName(limits) : Errors.NONE;
             if (error == Errors.NONE) {
@@ -182,7 +172,7 @@ public final class TeamShares {
     }
 
     /** Empty if the limits have changed since. */
-    public Optional<Refusal> lastRefusal(TeamLimits limits) {
+    Optional<Refusal> lastRefusal(TeamLimits limits) {
         Team team = team(limits);
         synchronized (team) {
             return !limits.equals(team.refusedBy)
@@ -191,7 +181,7 @@ public final class TeamShares {
         }
     }
 
-    /** Returns the message for a response with this error, if a limit has caused it. */
+    @Override
     public @Nullable String explain(String owner, Errors error) {
         if (error != Errors.POLICY_VIOLATION) {
             return null;
@@ -204,7 +194,7 @@ public final class TeamShares {
     }
 
     /** Returns the names of a team on this broker. */
-    public Count count(TeamLimits limits) {
+    Count count(TeamLimits limits) {
         Team team = team(limits);
         synchronized (team) {
             long names = total(limits).names();
@@ -213,7 +203,7 @@ public final class TeamShares {
     }
 
     /** Takes the sum of the other brokers' counts. */
-    public void counted(TeamLimits limits, Count others) {
+    void counted(TeamLimits limits, Count others) {
         Team team = team(limits);
         int brokers = Math.max(1, cluster.image().get().brokers().size());
         synchronized (team) {
@@ -231,17 +221,17 @@ public final class TeamShares {
     }
 
     /** Forgets all other teams. */
-    public void retain(Set<String> prefixes) {
+    void retain(Set<String> prefixes) {
         teams.keySet().retainAll(prefixes);
         shards.forEach(shard -> shard.retainTotals(prefixes));
     }
 
-    public long memoryPercent(TeamLimits limits) {
+    long memoryPercent(TeamLimits limits) {
         return 100 * total(limits).bytes() / Math.max(1, budget.limitBytes());
     }
 
     /** Returns the estimated heap of each name on this broker. */
-    public Map<String, Long> sizes() {
+    Map<String, Long> sizes() {
         Map<String, Long> all = new HashMap<>();
         shards.forEach(shard -> shard.addTo(all));
         return all;

@@ -1,6 +1,10 @@
-package io.millrace.remote.restore;
+package io.millrace.restore;
 
 import io.millrace.remote.log.DamagedObjectException;
+import io.millrace.remote.restore.ObjectRange;
+import io.millrace.remote.restore.SavedPartition;
+import io.millrace.remote.restore.SavedSchemas;
+import io.millrace.remote.restore.TailChunk;
 import io.millrace.remote.store.ObjectStore;
 import io.millrace.system.Crc32c;
 import java.io.IOException;

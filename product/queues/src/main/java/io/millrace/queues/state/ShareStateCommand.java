@@ -1,7 +1,9 @@
-package io.millrace.coordinator.share;
+package io.millrace.queues.state;
 
 import io.millrace.coordinator.ReplyHandle;
 import io.millrace.coordinator.ShardRouter.ShardList;
+import io.millrace.coordinator.share.ShareStateRequest;
+import io.millrace.coordinator.share.ShareStateResult;
 
 /** A command for one shard of the share coordinator. */
 sealed interface ShareStateCommand {

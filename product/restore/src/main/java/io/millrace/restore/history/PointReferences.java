@@ -1,4 +1,4 @@
-package io.millrace.remote.history;
+package io.millrace.restore.history;
 
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.metadata.remote.RemoteTopic;

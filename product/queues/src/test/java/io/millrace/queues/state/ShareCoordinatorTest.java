@@ -1,9 +1,14 @@
-package io.millrace.coordinator.share;
+package io.millrace.queues.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordinator.ShardLimits;
 import io.millrace.coordinator.SimulatedWorld;
+import io.millrace.coordinator.share.Redrives;
+import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.coordinator.share.ShareState;
+import io.millrace.coordinator.share.ShareStateRequest;
+import io.millrace.coordinator.share.StateBatch;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.protocol.state.StateKind;

@@ -1,8 +1,8 @@
-package io.millrace.coordinator.team;
+package io.millrace.teams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.coordinator.team.NameAllowance.Verdict;
+import io.millrace.teams.NameAllowance.Verdict;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;

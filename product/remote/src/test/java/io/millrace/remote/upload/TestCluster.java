@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerState;
-import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.FeatureLevelRange;
+import io.millrace.metadata.InMemoryMetadataLog;
 import io.millrace.metadata.MetadataCommand.BeginRestorePoint;
 import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
@@ -49,7 +49,7 @@ final class TestCluster {
     static final long DELETE_DELAY_MS = 600_000;
 
     final ManualLoop loop = new ManualLoop();
-    final TestMetadata metadata = new TestMetadata(ClusterImage.EMPTY);
+    final InMemoryMetadataLog metadata = new InMemoryMetadataLog();
     final MemoryObjectStore objects;
     final FaultyObjectStore faults;
     final TestBroker first;

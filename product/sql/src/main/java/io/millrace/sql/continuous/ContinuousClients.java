@@ -4,11 +4,13 @@ import io.millrace.client.OffsetReader;
 import io.millrace.sql.continuous.assign.SharedPartitionsAssignor;
 import io.millrace.sql.continuous.assign.SingleOwnerAssignor;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -17,6 +19,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
@@ -89,6 +92,17 @@ public record ContinuousClients(Admin admin, Consumer<byte[], byte[]> consumer, 
                 ProducerConfig.ACKS_CONFIG,
                 "all"));
         return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    Map<TopicPartition, Long> logStarts(Collection<TopicPartition> partitions) {
+        return new OffsetReader(admin).withRetries().list(partitions, OffsetSpec.earliest());
+    }
+
+    /** Returns the last stable offsets. */
+    Map<TopicPartition, Long> stableEnds(Collection<TopicPartition> partitions) {
+        return new OffsetReader(admin)
+                .withRetries()
+                .list(partitions, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
     }
 
     /** Does not wait for open transactions. */

@@ -33,7 +33,7 @@ record GroupStart(Pipeline pipeline, ContinuousClients clients, Notices notices)
     boolean isFirst() {
         // A query commits offsets before its first row. So in this order, a process that has just started causes no
         // false alarm.
-        boolean hasOutput = clients.consumer().endOffsets(partitions(pipeline.output())).values().stream()
+        boolean hasOutput = clients.stableEnds(partitions(pipeline.output())).values().stream()
                 .anyMatch(end -> end > 0);
         boolean isNew = new GroupCheckpoints(pipeline, clients.offsets(pipeline.group())).isNew();
         if (isNew && hasOutput) {
@@ -46,8 +46,8 @@ record GroupStart(Pipeline pipeline, ContinuousClients clients, Notices notices)
     /** Returns the newest committed records of each partition of the input. */
     RecordSource newestRecords(int count) {
         List<TopicPartition> input = partitions(pipeline.input());
-        Map<TopicPartition, Long> firsts = new HashMap<>(clients.consumer().beginningOffsets(input));
-        Map<TopicPartition, Long> ends = clients.consumer().endOffsets(input);
+        Map<TopicPartition, Long> firsts = new HashMap<>(clients.logStarts(input));
+        Map<TopicPartition, Long> ends = clients.stableEnds(input);
         ends.forEach((partition, end) -> firsts.merge(partition, end - count, Math::max));
         return new FetchedRanges(firsts, ends, TimeRange.ALL, clients::reader, LOOK_BACK_TIMEOUT, () -> {});
     }
@@ -84,7 +84,7 @@ record GroupStart(Pipeline pipeline, ContinuousClients clients, Notices notices)
             throw withoutOffsets("The group '" + pipeline.group() + "' has lost its offsets.");
         }
         Map<Integer, QueryCheckpoint> starts = new HashMap<>();
-        Map<TopicPartition, Long> beginnings = clients.consumer().beginningOffsets(assigned);
+        Map<TopicPartition, Long> beginnings = clients.logStarts(assigned);
         beginnings.forEach((partition, offset) -> starts.put(partition.partition(), QueryCheckpoint.at(offset)));
         committed.forEach((partition, offset) -> starts.put(partition.partition(), group.decode(offset)));
         WindowRules rules = pipeline.windows();
@@ -99,7 +99,7 @@ record GroupStart(Pipeline pipeline, ContinuousClients clients, Notices notices)
             WindowRules rules, Map<TopicPartition, Long> beginnings, Map<Integer, QueryCheckpoint> starts) {
         Map<TopicPartition, Long> firsts = new HashMap<>();
         Map<TopicPartition, Long> ends = new HashMap<>();
-        clients.consumer().endOffsets(beginnings.keySet()).forEach((partition, end) -> {
+        clients.stableEnds(beginnings.keySet()).forEach((partition, end) -> {
             long offset = Math.min(
                     end,
                     starts.getOrDefault(partition.partition(), QueryCheckpoint.at(0))

@@ -67,7 +67,7 @@ final class WindowStage implements Stage {
         this.windows = new TumblingWindows(rules, starts);
         this.written = starts;
         Map<Integer, Long> ends = new HashMap<>();
-        clients.consumer().endOffsets(partitions).forEach((partition, end) -> ends.put(partition.partition(), end));
+        clients.stableEnds(partitions).forEach((partition, end) -> ends.put(partition.partition(), end));
         windows.awaitStored(ends);
     }
 

@@ -11,6 +11,7 @@ import io.millrace.protocol.ForwardedUser;
 import io.millrace.protocol.TokenPrincipal;
 import io.millrace.security.acl.Authorizer;
 import io.millrace.security.acl.ClientAccess;
+import io.millrace.system.UntrustedText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,18 +28,19 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 public final class DeadLetterUser {
     private final Authorizer authorizer;
     private final ForwardedUser user;
+    private final boolean isUnknown;
 
-    private DeadLetterUser(Authorizer authorizer, ForwardedUser user) {
+    private DeadLetterUser(Authorizer authorizer, DeadLetterLogin login) {
         this.authorizer = authorizer;
-        this.user = user;
+        this.user = ForwardedUser.parse(login.user(), login.claims());
+        this.isUnknown = login.equals(DeadLetterLogin.UNKNOWN);
     }
 
-    /** Empty if a super user has directed the letters, or anybody before the cluster stored users for them. */
+    /** Empty if a super user has directed the letters. */
     public static Optional<DeadLetterUser> of(ClusterImage image, String group, Authorizer authorizer) {
         return image.state()
                 .get(StateParts.DEAD_LETTER_USERS, group)
-                .map(login -> ForwardedUser.parse(login.user(), login.claims()))
-                .map(user -> new DeadLetterUser(authorizer, user));
+                .map(login -> new DeadLetterUser(authorizer, login));
     }
 
     /** Returns the command for a client's change of a configuration. It records the client if the change directs dead letters. */
@@ -95,6 +97,14 @@ public final class DeadLetterUser {
      * @param createsTopic whether the dead-letter topic has to be created
      */
     public Optional<String> refusal(String group, String source, String topic, boolean createsTopic) {
+        if (isUnknown && !access().isUnrestricted()) {
+            AuditLog.deniedDeadLetters(access(), source, topic);
+            return Optional.of(
+                    "An older version has not stored who set the dead-letter topic, so the broker cannot check"
+                            + " that user's permissions. Confirm the topic as a user that may read the jobs and write to it: "
+                            + "millrace config set --group " + UntrustedText.shellWord(group) + ' '
+                            + GroupConfigs.DEAD_LETTER_TOPIC + '=' + topic);
+        }
         Predicate<ClientAccess> suffices = access -> access.allows(AclOperation.READ, ResourceType.GROUP, group)
                 && access.allows(AclOperation.READ, ResourceType.TOPIC, source)
                 && access.allows(AclOperation.WRITE, ResourceType.TOPIC, topic)

@@ -15,11 +15,15 @@ import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.StateParts;
 import io.millrace.metadata.UnsupportedFeatureLevelException;
 import io.millrace.metadata.access.AccessImage;
+import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.metadata.legacy.LegacyRule;
 import io.millrace.metadata.move.MoveImage;
+import io.millrace.metadata.state.DeadLetterLogin;
 import io.millrace.metadata.state.StateScope.Single;
 import io.millrace.protocol.RecordImport;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Applies commands that change the cluster id, the feature level or the next producer id. */
@@ -101,7 +105,25 @@ final class ClusterCommands {
         if (image.featureLevel() >= command.level()) {
             return new Applied(image, new CommandResult.Done());
         }
-        return withMinInSyncDefault(atLevel(image, command.level())).done();
+        ImageBuilder next = withMinInSyncDefault(atLevel(image, command.level()));
+        // Without an ACL, only unrestricted users can have set a dead-letter topic, and those are not stored today
+        // either.
+        if (LegacyRule.NO_DEAD_LETTER_USERS.appliesTo(image)
+                && !image.access().acls().isEmpty()) {
+            groupsWithDeadLetters(image)
+                    .forEach(group -> next.state(StateParts.DEAD_LETTER_USERS.set(group, DeadLetterLogin.UNKNOWN)));
+        }
+        return next.done();
+    }
+
+    private static Stream<String> groupsWithDeadLetters(ClusterImage image) {
+        return image.configs().keySet().stream()
+                .filter(resource -> resource.type() == ConfigResource.Type.GROUP)
+                .filter(group -> !image.configs(group)
+                        .getOrDefault(GroupConfigs.DEAD_LETTER_TOPIC, "")
+                        .isBlank())
+                .map(ConfigResource::name)
+                .sorted();
     }
 
     /** No partition changes: at the former default of 1, only those without an in-sync replica have eligible ones, which stay so. */

@@ -41,6 +41,8 @@ public enum LegacyRule {
     /** ACLs and {@code super.users} can name groups, but all groups are inactive. */
     NO_USER_GROUPS(LegacyLevel.IDENTITIES),
 
+    /** The cluster does not store which user has set the dead-letter topic of a group. */
+    NO_DEAD_LETTER_USERS(LegacyLevel.IDENTITIES),
     /** The consumers of a new cluster read from leaders, whatever their rack. */
     NO_READS_IN_RACK_BY_DEFAULT(FeatureLevel.OLDEST);
 

@@ -10,9 +10,12 @@ import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AlterUserGroups;
 import io.millrace.metadata.MetadataCommand.MigrateCluster;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.StateParts;
 import io.millrace.metadata.access.UserGroups;
 import io.millrace.metadata.command.SuperGroupsInFiles;
+import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.metadata.legacy.LegacyLevel;
+import io.millrace.metadata.state.DeadLetterLogin;
 import io.millrace.quorum.local.CorruptMetadataException;
 import io.millrace.quorum.local.NodeIdentity;
 import io.millrace.quorum.ratis.StoredQuorum;
@@ -22,6 +25,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
@@ -121,6 +125,23 @@ public final class ClusterMigration {
                 "The cluster has migrated to feature level {}. When all brokers run, use 'millrace cluster upgrade' and 'millrace doctor'",
                 FeatureLevel.OLDEST);
         warnOfInactive(metadata.image().access().groups().inactive());
+        warnOfUnconfirmedDeadLetters(metadata.image());
+    }
+
+    private static void warnOfUnconfirmedDeadLetters(ClusterImage image) {
+        List<String> groups = image.state().keys(StateParts.DEAD_LETTER_USERS).stream()
+                .filter(group -> image.state()
+                        .get(StateParts.DEAD_LETTER_USERS, group)
+                        .equals(Optional.of(DeadLetterLogin.UNKNOWN)))
+                .sorted()
+                .toList();
+        if (!groups.isEmpty()) {
+            LOG.warn(
+                    "The given-up jobs of these groups wait until you set their {} again, because the former version has not stored"
+                            + " who set it: {}",
+                    GroupConfigs.DEAD_LETTER_TOPIC,
+                    String.join(", ", groups));
+        }
     }
 
     /**

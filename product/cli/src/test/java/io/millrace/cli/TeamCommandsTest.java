@@ -82,6 +82,10 @@ class TeamCommandsTest {
         InProcessCommands.broker(data, Map.of("log.retention.hours", "240")).close();
         InProcessCommands.broker(data, Map.of("log.retention.hours", "200")).close();
         Files.writeString(data.resolve("meta/topic-defaults"), "log.retention.hours=damaged");
+        assertThatThrownBy(() -> InProcessCommands.broker(data, Map.of("log.retention.hours", "200"))
+                        .close())
+                .hasMessageContainingAll("the topic older.t would have", "delete that file");
+        Files.delete(data.resolve("meta/topic-defaults"));
         InProcessCommands.broker(data, Map.of("log.retention.hours", "200")).close();
     }
 

@@ -52,6 +52,20 @@ public record TeamRanges(EffectiveConfig effective) {
         return refusalOfDefaults(image, own -> next.topicValues(image, own), next.usesMinInSyncDefault(image));
     }
 
+    /** Returns the reason why a topic is outside a range with a value that it has from the defaults of this broker. */
+    public Optional<String> refusalOfPresentDefaults(ClusterImage image) {
+        return image.topics().keySet().stream()
+                .flatMap(topic -> TeamLimits.forTopic(image, topic).stream().flatMap(team -> {
+                    Map<String, String> own = image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic));
+                    ConfigValues values = effective.topicValues(image, own);
+                    return team.settings().stream()
+                            .filter(setting -> !own.containsKey(setting))
+                            .flatMap(setting ->
+                                    refusal(team, topic, setting, values, followsReplicas(image, own)).stream());
+                }))
+                .findFirst();
+    }
+
     /** @param changed gives the values of a topic after the change, from its own settings */
     private Optional<String> refusalOfDefaults(
             ClusterImage image, Function<Map<String, String>, ConfigValues> changed, boolean keepsMinInSyncDefault) {

@@ -7,6 +7,7 @@ import io.millrace.metadata.config.TeamRanges;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.TopicConfigs;
+import io.millrace.metadata.team.TeamLimits;
 import io.millrace.system.DurableFiles;
 import java.io.IOException;
 import java.io.StringReader;
@@ -37,12 +38,12 @@ public final class TopicDefaultsFile {
     /**
      * Compares the defaults of this start with the last ones, and stores them. Call it before retention runs.
      *
-     * @throws IOException if a topic would leave its range
+     * @throws IOException if a topic would leave its range, or if this start or the next one could not tell that
      */
     public static void check(Path metaDirectory, EffectiveConfig config, ClusterImage image) throws IOException {
         Path file = metaDirectory.resolve("topic-defaults");
         Map<String, String> defaults = topicDefaults(config.staticConfig());
-        Optional<StaticConfig> last = read(file);
+        Optional<StaticConfig> last = Files.notExists(file) ? Optional.empty() : read(file, config, image);
         if (last.map(StaticConfig::values).equals(Optional.of(defaults))) {
             return;
         }
@@ -52,12 +53,25 @@ public final class TopicDefaultsFile {
             throw new IOException("This broker does not start, because its defaults for topics have changed. "
                     + refusal.get() + " Until then, start the broker with the former defaults, which are in " + file);
         }
+        write(file, defaults, image);
+    }
+
+    /** Without ranges, a full disk must not keep a broker from starting with a shorter retention. */
+    private static void write(Path file, Map<String, String> defaults, ClusterImage image) throws IOException {
         String text = defaults.entrySet().stream()
                 .map(each -> each.getKey() + '=' + each.getValue() + '\n')
                 .collect(Collectors.joining());
         try {
             DurableFiles.write(file, ByteBuffer.wrap(Utils.utf8(text)));
         } catch (IOException e) {
+            if (TeamLimits.all(image.access().quotas()).stream()
+                    .anyMatch(team -> !team.settings().isEmpty())) {
+                throw new IOException(
+                        "Cannot store this broker's defaults for topics in " + file + ": " + e.getMessage()
+                                + ". The next start needs them to keep topics within the ranges of their teams. Make room on"
+                                + " that disk, or start with the former defaults and change them with 'millrace config set'",
+                        e);
+            }
             LOG.warn("Cannot store the defaults for topics in {}. Check the disk", file, e);
         }
     }
@@ -72,11 +86,9 @@ public final class TopicDefaultsFile {
         return defaults;
     }
 
-    /** Empty if there is nothing to compare with. */
-    private static Optional<StaticConfig> read(Path file) {
-        if (!Files.exists(file)) {
-            return Optional.empty();
-        }
+    /** Empty if the file is damaged, but no default of this start puts a topic outside its range. */
+    private static Optional<StaticConfig> read(Path file, EffectiveConfig config, ClusterImage image)
+            throws IOException {
         try {
             var lines = new Properties();
             lines.load(new StringReader(Files.readString(file, StandardCharsets.UTF_8)));
@@ -84,6 +96,14 @@ public final class TopicDefaultsFile {
             values.forEach(BrokerConfigs.catalogue()::parse);
             return Optional.of(new StaticConfig(values, List.of()));
         } catch (IOException | KafkaException | IllegalArgumentException e) {
+            Optional<String> refusal = new TeamRanges(config).refusalOfPresentDefaults(image);
+            if (refusal.isPresent()) {
+                throw new IOException(
+                        "Cannot read the defaults for topics of the last start from " + file + " (" + e.getMessage()
+                                + "), so this broker cannot tell whether they have changed. " + refusal.get()
+                                + " If its configuration is the same as at the last start, delete that file and start again",
+                        e);
+            }
             LOG.warn("{} is damaged, and is written again: {}", file, e.toString());
             return Optional.empty();
         }

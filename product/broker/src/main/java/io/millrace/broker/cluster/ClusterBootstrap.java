@@ -150,10 +150,17 @@ record ClusterBootstrap(NodeSettings settings, PeerConnectionRouter router, Stri
                 .orElse(true)) {
             return;
         }
-        requireOnlyOwner(identity, address);
+        Set<String> ownAddresses = new LinkedHashSet<>(List.of(address));
         @Nullable ClusterMember member = quorum.image().members().get(identity.brokerId());
-        if (member != null && !member.address().equals(address)) {
-            requireOnlyOwner(identity, member.address());
+        if (member != null) {
+            ownAddresses.add(member.address());
+        }
+        // The image is that of the last snapshot, which can be older than this broker's admission.
+        quorum.membership().members().stream()
+                .filter(voter -> voter.peer().equals(RatisSettings.peerId(identity)))
+                .forEach(voter -> ownAddresses.add(voter.address()));
+        for (String at : ownAddresses) {
+            requireOnlyOwner(identity, at);
         }
     }
 

@@ -68,6 +68,8 @@ class IdentityFaultsTest {
         found();
         check(Fault.EMPTY_WITHOUT_JOIN, 0);
         check(Fault.OLDER_COPY_WHILE_THE_BROKER_IS_DOWN, 2);
+        check(Fault.COPY_ELSEWHERE, controller());
+        check(Fault.COPY_ELSEWHERE, (controller() + 1) % 3);
     }
 
     @TestFactory

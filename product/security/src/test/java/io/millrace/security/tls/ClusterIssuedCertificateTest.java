@@ -12,19 +12,27 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("system")
+@TestInstance(Lifecycle.PER_CLASS)
 class ClusterIssuedCertificateTest {
+    private final String authority;
+
+    ClusterIssuedCertificateTest() throws Exception {
+        authority = ClusterIssuedCertificate.authority();
+    }
+
     /**
      * A client that reads the file at the same time, or a broker that restarts after a crash, finds the old file or the
      * new one.
      */
     @Test
     void replacesAuthorityFileAtomically(@TempDir Path meta) throws Exception {
-        String authority = ClusterIssuedCertificate.authority();
         Path file = Files.writeString(meta.resolve("ca.pem"), "-----BEGIN CERT");
         Path opened = Files.createLink(meta.resolve("opened"), file);
         ClusterIssuedCertificate.of(meta, authority, List.of("127.0.0.1"));
@@ -34,25 +42,23 @@ class ClusterIssuedCertificateTest {
 
     @Test
     void listenerDetectsPemFilesOfAnyName(@TempDir Path meta) throws Exception {
-        Path issued = ClusterIssuedCertificate.of(meta, ClusterIssuedCertificate.authority(), List.of("localhost"));
-        String authority = Files.readString(meta.resolve("ca.pem"));
+        Path issued = ClusterIssuedCertificate.of(meta, authority, List.of("localhost"));
+        String stored = Files.readString(meta.resolve("ca.pem"));
         var tls = new ListenerTls(
                 "SSL",
                 Map.of(
                         "ssl.keystore.location",
                         Files.copy(issued, meta.resolve("tls.key")).toString(),
                         "ssl.truststore.location",
-                        Files.writeString(meta.resolve("ca.crt"), "0 s:CN=ca\n" + authority)
+                        Files.writeString(meta.resolve("ca.crt"), "0 s:CN=ca\n" + stored)
                                 .toString()));
-        assertThat(Pem.certificates(tls.issuer())).isEqualTo(Pem.certificates(authority));
+        assertThat(Pem.certificates(tls.issuer())).isEqualTo(Pem.certificates(stored));
     }
 
     @Test
     void omitsInvalidHostNames(@TempDir Path meta) throws Exception {
         Path file = ClusterIssuedCertificate.of(
-                meta,
-                ClusterIssuedCertificate.authority(),
-                List.of("kafka_1", "a-1.example", "127.0.0.1", "-", "b..c", "1a"));
+                meta, authority, List.of("kafka_1", "a-1.example", "127.0.0.1", "-", "b..c", "1a"));
 
         X509Certificate certificate =
                 (X509Certificate) Pem.certificates(Files.readString(file)).getFirst();
@@ -78,7 +84,6 @@ class ClusterIssuedCertificateTest {
 
     @Test
     void replacesACertificateThatIsNotValidYet(@TempDir Path meta) throws Exception {
-        String authority = ClusterIssuedCertificate.authority();
         Instant start = Instant.now().plus(Duration.ofDays(30));
         try (Keytool store = new Keytool(authority)) {
             store.generate(
@@ -99,7 +104,7 @@ class ClusterIssuedCertificateTest {
 
     @Test
     void certificatesAreValidForClientsWithSlowClocks(@TempDir Path meta) throws Exception {
-        Path file = ClusterIssuedCertificate.of(meta, ClusterIssuedCertificate.authority(), List.of("localhost"));
+        Path file = ClusterIssuedCertificate.of(meta, authority, List.of("localhost"));
 
         Instant slowClock = Instant.now().minus(Duration.ofHours(23));
         Instant later = Instant.now().plus(Duration.ofDays(3_649));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.millrace.compat.StartedBroker;
+import io.millrace.compat.StartedCluster;
 import io.millrace.compat.tls.Certificate;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,25 +18,29 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starts the program under test in a cluster with TLS that the previous release runs at feature level 8. */
+/** Starts the program under test in a cluster that the previous release runs at feature level 8. */
 class OlderClusterIT {
+    private static final String OLD_LEVEL = "8";
+
+    @Test
+    void brokerStopsUnchangedBesideAnOlderOneAndPrintsTheSteps() throws IOException {
+        var settings =
+                Map.of("launcher", UpgradedCluster.previousRelease().toString(), "millrace.feature.level", OLD_LEVEL);
+        try (var cluster = StartedCluster.start("older", 2, settings)) {
+            assertNewProgramChangesNothing(cluster.broker(1));
+            cluster.broker(0).expectFailuresSince(0);
+            cluster.killIfAlive();
+        }
+    }
+
     @Test
     void brokerChangesNothingBesideOlderOnesAndMigratesWhenAllHaveStopped(@TempDir Path directory) throws Exception {
         Path old = UpgradedCluster.previousRelease();
         try (var cluster = UpgradedCluster.withTls(
-                old, Certificate.of(directory, "broker"), Map.of("millrace.feature.level", "8"))) {
+                old, Certificate.of(directory, "broker"), Map.of("millrace.feature.level", OLD_LEVEL))) {
             cluster.run(old, "topic create orders --replication-factor 3");
             StartedBroker first = cluster.brokers().getFirst();
-            first.stop();
-            Map<Path, Integer> before = checksums(first);
-
-            useNewProgram(first);
-            first.launch();
-
-            await().atMost(LIMIT).until(() -> !first.isAlive());
-            assertThat(first.exitCode()).isEqualTo(1);
-            assertThat(first.log()).contains("at feature level 8", "stop all brokers");
-            assertThat(checksums(first)).isEqualTo(before);
+            assertNewProgramChangesNothing(first);
             first.set("launcher", old.toString());
             first.startAgain();
 
@@ -49,6 +54,19 @@ class OlderClusterIT {
             cluster.brokers().forEach(StartedBroker::awaitReady);
             cluster.awaitOutput(NEW, "cluster status", "feature level 11", "all replicas are in sync");
         }
+    }
+
+    private static void assertNewProgramChangesNothing(StartedBroker broker) throws IOException {
+        broker.stop();
+        Map<Path, Integer> before = checksums(broker);
+
+        useNewProgram(broker);
+        broker.launch();
+
+        await().atMost(LIMIT).until(() -> !broker.isAlive());
+        assertThat(broker.exitCode()).isEqualTo(1);
+        assertThat(broker.log()).contains("at feature level " + OLD_LEVEL, "stop all brokers");
+        assertThat(checksums(broker)).isEqualTo(before);
     }
 
     private static void useNewProgram(StartedBroker broker) {

@@ -176,9 +176,14 @@ class ReleasedDataIT {
         return Map.entry(new ClientQuotaEntity(entity), Map.of(key, value));
     }
 
+    @Test
+    void clusterOfTheFirstVersionKeepsContents() throws IOException {
+        clusterOfThreeKeepsContents(FIRST_VERSION);
+    }
+
     /** The brokers have new ports, so the stored addresses of the other brokers are outdated. */
     @ParameterizedTest
-    @ValueSource(strings = {FIRST_VERSION, LEVEL_9, LEVEL_11})
+    @ValueSource(strings = {LEVEL_9, LEVEL_11})
     void clusterOfThreeKeepsContents(String version) throws IOException {
         Path directories = unpacked(version, "three");
         try (var first = StartedBroker.launchOn(directories.resolve("a"), "released-a", Map.of())) {

@@ -11,8 +11,8 @@ import java.util.Optional;
  * The default of min.insync.replicas: 2 for a partition with three or more replicas, otherwise 1. A cluster that was created below feature
  * level 9 gets it with its migration, or with {@link FeatureLevel#TYPED_STATE}. Pure.
  *
- * <p>Two kinds of marks are in the cluster state. One marks such a
- * cluster. The other marks a broker whose file has the value 1: it commits records alone, so elections must not count on a second copy.
+ * <p>Two kinds of marks are in the cluster state. One marks a cluster that has this default.
+ * The other marks a broker whose file has the value 1: it commits records alone, so elections must not count on a second copy.
  */
 public final class MinInSyncDefault {
     /** Stands for this default in place of a value of min.insync.replicas. */

@@ -8,9 +8,8 @@ import org.apache.kafka.common.utils.Utils;
 
 /**
  * A user in whose name one broker sends a request to another, which applies that user's ACLs, quotas and audit. It travels as a tagged field
- * (KIP-482) of the request header, so the request needs a flexible version. The tag lies in a range that Kafka does not use. Brokers that do
- * not know it serve the request with the rights of the sending broker, which therefore checks the permissions as well. The claims of a
- * {@link TokenPrincipal} have a second field, which only brokers without groups ignore.
+ * (KIP-482) of the request header, so the request needs a flexible version. The tag lies in a range that Kafka does not use. The claims of a
+ * {@link TokenPrincipal} have a second field.
  *
  * @param clientId has no space
  */

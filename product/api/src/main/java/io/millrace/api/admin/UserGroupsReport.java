@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 /**
  * The groups of users in a cluster.
  *
- * @param isSupported false for Apache Kafka, which has no groups. If not, all groups are inactive
+ * @param isSupported false for Apache Kafka, which has no groups. All groups in its ACLs then count as inactive
  * @param readsTokens whether a listener of the broker that answered takes groups from tokens
  * @param byUser the groups that the cluster stores
  * @param inactive groups that match nobody, because their ACLs were stored before they could

@@ -7,6 +7,7 @@ import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
+import io.millrace.client.ResourceReader;
 import io.millrace.insight.change.AclText;
 import io.millrace.metadata.access.UserGroups;
 import java.util.ArrayList;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,9 +49,8 @@ final class AclActivateCommand extends AdminCommand {
                         "Group:" + group + " is not inactive. 'millrace acl activate' lists those that are.");
             }
         }
-        Map<String, List<AclBinding>> acls =
-                AclText.sorted(await(admin.describeAcls(AclBindingFilter.ANY).values())).stream()
-                        .collect(Collectors.groupingBy(acl -> acl.entry().principal()));
+        Map<String, List<AclBinding>> acls = AclText.sorted(new ResourceReader(admin).acls()).stream()
+                .collect(Collectors.groupingBy(acl -> acl.entry().principal()));
         List<Rights> rights = groups.stream()
                 .map(group -> new Rights(
                         group,

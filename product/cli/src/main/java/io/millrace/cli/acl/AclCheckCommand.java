@@ -3,6 +3,7 @@ package io.millrace.cli.acl;
 import io.millrace.api.admin.UserGroupsReport;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
+import io.millrace.client.ResourceReader;
 import io.millrace.client.SuperUsers;
 import io.millrace.insight.change.AclText;
 import io.millrace.metadata.access.UserGroups;
@@ -18,7 +19,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -88,8 +88,7 @@ final class AclCheckCommand extends AdminCommand {
     }
 
     private static Authorizer authorizer(Admin admin, UserGroupsReport groups) {
-        Collection<AclBinding> acls =
-                await(admin.describeAcls(AclBindingFilter.ANY).values());
+        Collection<AclBinding> acls = new ResourceReader(admin).acls();
         Authorizer authorizer = new Authorizer();
         authorizer.configure(new Authorizer.Settings(
                 SuperUsers.of(admin).stream().map(Principals::parse).collect(Collectors.toSet()), false, false));

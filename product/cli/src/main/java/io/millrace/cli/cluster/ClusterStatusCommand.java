@@ -147,7 +147,7 @@ final class ClusterStatusCommand extends AdminCommand {
                 + partitionHealth(cluster, silent(cluster, levels))
                 + (levels.canUpgrade()
                         ? "All brokers support feature level " + levels.highestCommon()
-                                + ". Enable it with: millrace cluster upgrade --execute\n"
+                                + ". Enable it with: millrace cluster upgrade --yes\n"
                         : "");
     }
 

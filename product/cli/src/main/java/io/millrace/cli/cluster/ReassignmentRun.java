@@ -32,7 +32,7 @@ import org.apache.kafka.common.errors.NoReassignmentInProgressException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * Executes a plan with Kafka's requests, for Apache Kafka, whose controller cannot. Moves that
+ * Executes a plan from the command: for Apache Kafka, whose controller cannot, and for a change of the replication factor. Moves that
  * stall because a broker has stopped are cancelled after a while. Used by one thread.
  */
 record ReassignmentRun(Admin admin) {

@@ -23,7 +23,7 @@ final class KeyAdvice {
                     "The brokers elect a controller among themselves. Remove it, and start no separate controllers."),
             new Rule(
                     "inter\\.broker\\.protocol\\.version|log\\.message\\.format\\.version",
-                    "Remove it. After an upgrade, run 'millrace cluster upgrade --execute'."),
+                    "Remove it. After an upgrade, run 'millrace cluster upgrade --yes'."),
             new Rule(
                     ".*inter\\.broker\\..*",
                     "Brokers connect to each other at the first entry of listeners. Put that listener first."),

@@ -1,6 +1,5 @@
 package io.millrace.cli.doctor;
 
-import static io.millrace.cli.command.AdminCommand.await;
 
 import com.google.common.collect.Maps;
 import io.millrace.api.admin.UserGroupsReport;
@@ -37,7 +36,6 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
@@ -69,12 +67,7 @@ record ProductionChecks(Diagnosis diagnosis, Admin admin, MetadataResponseData c
         diagnosis.check("processes", () -> processes(diagnosis, reports.rows(Subject.BROKERS, BrokerRow.class)));
         diagnosis.check("settings", this::settings);
         diagnosis.check("durability", this::durability);
-        diagnosis.check(
-                "access",
-                () -> access(
-                        diagnosis,
-                        SuperUsers.of(admin),
-                        await(admin.describeAcls(AclBindingFilter.ANY).values())));
+        diagnosis.check("access", () -> access(diagnosis, SuperUsers.of(admin), new ResourceReader(admin).acls()));
         diagnosis.check("groups of users", this::userGroups);
         diagnosis.check("checklist", () -> {
             diagnosis.add(
@@ -233,8 +226,7 @@ record ProductionChecks(Diagnosis diagnosis, Admin admin, MetadataResponseData c
 
     private String userGroups() {
         UserGroupsReport report = UserGroupsReport.of(AdminCommand.operations(admin));
-        Collection<AclBinding> acls =
-                await(admin.describeAcls(AclBindingFilter.ANY).values());
+        Collection<AclBinding> acls = new ResourceReader(admin).acls();
         Set<String> named = new HashSet<>(UserGroups.namedIn(acls));
         named.addAll(report.superGroups());
         var warnings = report.warnings();

@@ -4,6 +4,7 @@ import io.millrace.api.teams.TeamsReport;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
+import io.millrace.client.ResourceReader;
 import io.millrace.metadata.team.TeamLimits;
 import java.math.BigDecimal;
 import java.util.Comparator;
@@ -14,7 +15,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -43,8 +43,7 @@ final class QuotaListCommand extends AdminCommand {
     protected void run(Admin admin) {
         Map<ClientQuotaEntity, Map<String, Double>> quotas = new TreeMap<>(Comparator.comparing(QuotaTarget::describe));
         if (prefix == null) {
-            quotas.putAll(
-                    await(admin.describeClientQuotas(ClientQuotaFilter.all()).entities()));
+            quotas.putAll(new ResourceReader(admin).quotas());
         }
         TeamsReport report = TeamsReport.of(operations(admin), Objects.requireNonNullElse(prefix, ""));
         List<TeamsReport.Team> teams = report.teams();

@@ -4,19 +4,17 @@ import io.millrace.api.admin.DescribeRecordTimesCall;
 import io.millrace.api.admin.DescribeRecordTimesCall.Response;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
-import io.millrace.client.AdminResponses;
 import io.millrace.client.ClusterAdmin;
+import io.millrace.client.ResourceReader;
 import io.millrace.protocol.TimeRetention;
 import io.millrace.system.Amounts;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.utils.Utils;
@@ -96,10 +94,8 @@ final class OldTimestamps {
 
     /** For Apache Kafka. */
     private Response describeConfig(Admin admin) {
-        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         try {
-            Config config = AdminResponses.await(
-                    admin.describeConfigs(List.of(resource)).values().get(resource));
+            Config config = new ResourceReader(admin).topicConfig(topic);
             return Response.of(key ->
                     Optional.ofNullable(config.get(key)).map(ConfigEntry::value).orElse(null));
         } catch (AuthorizationException e) {

@@ -173,7 +173,7 @@ final class TopicGiveUpCommand extends AdminCommand {
         List<Offsets> givenUp;
         try {
             GiveUpCall.Result result = operations(admin).call(GiveUpCall.TYPE, request);
-            givenUp = result.ranges().isEmpty() ? List.of(whole) : result.ranges();
+            givenUp = result.ranges();
             result.aborted()
                     .forEach(
                             offsets -> warn(

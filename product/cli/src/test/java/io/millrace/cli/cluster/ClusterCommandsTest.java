@@ -67,7 +67,7 @@ class ClusterCommandsTest {
         FeatureLevels levels = new FeatureLevels(2, Map.of(0, 3, 1, 3));
 
         assertThat(ClusterStatusCommand.text(cluster(List.of()), levels, Map.of(), Set.of()))
-                .contains("All partitions have a leader", "feature level 3", "millrace cluster upgrade --execute");
+                .contains("All partitions have a leader", "feature level 3", "millrace cluster upgrade --yes");
     }
 
     @Test

@@ -112,10 +112,6 @@ final class MetadataReader {
         return Map.copyOf(values);
     }
 
-    boolean hasRemaining() {
-        return buffer.hasRemaining();
-    }
-
     void requireEnd() {
         if (buffer.hasRemaining()) {
             throw new MetadataFormatException("Damaged metadata: " + buffer.remaining() + " bytes are left over");

@@ -8,9 +8,6 @@ public final class LegacyLevel {
     /** Fencing, changes of in-sync replicas, eligible leader replicas, elections, reassignments and log directories. */
     public static final int CLUSTER = 2;
 
-    /** Commands of a controller are rejected after another controller has been elected. */
-    public static final int CONTROLLER_TERMS = 3;
-
     /** Users with SCRAM credentials. */
     public static final int USERS = 4;
 

@@ -1,6 +1,5 @@
 package io.millrace.rest.poll;
 
-import com.google.common.collect.Maps;
 import io.millrace.api.queues.AwaitRecordsCall;
 import io.millrace.api.queues.AwaitRecordsCall.Request;
 import io.millrace.api.queues.AwaitRecordsCall.Response;
@@ -141,14 +140,11 @@ public final class RecordWatch {
                 .whenComplete((response, failure) -> after(0, () -> {
                     polls.running--;
                     polls.latest = wanted.equals(polls.latest) ? List.of() : polls.latest;
-                    polls.paused = response == null || response.isEmpty();
+                    polls.paused = response == null;
                     if (response == null) {
                         LOG.debug("Cannot wait for records at broker {}", leader, failure);
-                    } else if (response.isPresent()) {
-                        response.get().topics().forEach(topic -> grown(topic, topic.offsets()));
-                    } else { // an older broker, at which readers have to look for themselves
-                        wanted.forEach(
-                                topic -> grown(topic, Maps.transformValues(topic.offsets(), _ -> Long.MAX_VALUE)));
+                    } else {
+                        response.topics().forEach(topic -> grown(topic, topic.offsets()));
                     }
                     pollSoon();
                 }));
@@ -161,15 +157,19 @@ public final class RecordWatch {
         }
     }
 
-    private CompletableFuture<Optional<Response>> send(int leader, Request request) {
+    private CompletableFuture<Response> send(int leader, Request request) {
         var type = AwaitRecordsCall.TYPE;
         if (leader != sources.broker().id()) {
-            return sources.broker().peers().operations(leader, null).find(type, request);
+            return sources.broker()
+                    .peers()
+                    .operations(leader, null)
+                    .find(type, request)
+                    .thenApply(Optional::orElseThrow);
         }
         OperationDispatcher local = sources.broker().operations();
         return CompletableFuture.completedFuture(local.find(type.name()).orElseThrow())
                 .thenComposeAsync(
                         operation -> local.dispatch(operation, local.asBroker(), type.call(request, true)), localPolls)
-                .thenApply(reply -> Optional.of(type.response().decode(reply.bodyOrThrow())));
+                .thenApply(reply -> type.response().decode(reply.bodyOrThrow()));
     }
 }

@@ -12,6 +12,7 @@ import io.millrace.metadata.remote.RemoteTopic;
 import io.millrace.metadata.remote.RestoreOrigin;
 import io.millrace.metadata.remote.RestorePoints;
 import io.millrace.metadata.standby.CopyMark;
+import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.metadata.state.ClusterState;
 import io.millrace.metadata.state.StateChange;
@@ -322,9 +323,24 @@ public sealed interface MetadataCommand {
      */
     record SetMaintenance(int brokerId, boolean inMaintenance, long timeMs) implements MetadataCommand {}
 
-    /** Changes the link of a standby and the marks of its topics together. It is refused unless all are as expected. */
-    record ChangeStandby(Optional<StandbyLink> expected, Optional<StandbyLink> link, List<MarkChange> topics)
-            implements MetadataCommand {}
+    /**
+     * Changes the link of a standby, the marks of its topics and its role together. It is refused unless all are as expected.
+     *
+     * @param role empty below feature level 12
+     */
+    record ChangeStandby(
+            Optional<StandbyLink> expected,
+            Optional<StandbyLink> link,
+            List<MarkChange> topics,
+            Optional<PairRoleChange> role)
+            implements MetadataCommand {
+        public ChangeStandby(Optional<StandbyLink> expected, Optional<StandbyLink> link, List<MarkChange> topics) {
+            this(expected, link, topics, Optional.empty());
+        }
+    }
+
+    /** The component names are stored. */
+    record PairRoleChange(String peerId, PairRole expected, PairRole role) {}
 
     /** Has no effect on a topic that has been deleted. */
     record MarkChange(Uuid topicId, CopyMark expected, CopyMark mark) {}

@@ -1,6 +1,10 @@
 package io.millrace.metadata;
 
+import io.millrace.metadata.standby.PairRole;
+import io.millrace.metadata.standby.StandbyLink;
 import java.util.Optional;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 
 /**
  * Says what clients cannot change, and why. Handlers, limits and the registry ask here, so that they need not know the standby. A partition
@@ -29,6 +33,47 @@ public final class ReadOnly {
                                 && !broker.featureLevels().contains(FeatureLevel.TYPED_STATE))
                 ? " The primary's changes arrive when this cluster's broker with the lowest id is upgraded."
                 : "";
+    }
+
+    /** Returns the reason why a former primary creates no topic of this name: the new primary would lack its records. */
+    public static Optional<String> newTopic(ClusterImage image, String topic) {
+        return linkOfFormerPrimary(image)
+                .filter(link ->
+                        !InternalTopics.isReserved(topic) && link.selection().test(topic))
+                .map(link -> "This cluster is no longer the primary. Create the topic " + topic + " on "
+                        + link.primaryAddress() + '.');
+    }
+
+    /** Whether groups cannot commit offsets for a topic, because the new primary would not get them. Readers of a standby can. */
+    public static boolean refusesOffsets(ClusterImage image, String topic) {
+        return linkOfFormerPrimary(image).isPresent()
+                && StandbyMarks.of(image, topic).isReadOnly();
+    }
+
+    private static Optional<StandbyLink> linkOfFormerPrimary(ClusterImage image) {
+        return StandbyMarks.link(image)
+                .filter(link -> StandbyMarks.role(image, link.primaryId()).refusesClients());
+    }
+
+    /** Whether a transaction that has written to a topic cannot commit. It can during a planned switch, which still copies its markers. */
+    public static boolean refusesCommits(ClusterImage image, String topic) {
+        return StandbyMarks.of(image, topic).isReadOnly()
+                && StandbyMarks.link(image)
+                        .filter(link ->
+                                StandbyMarks.role(image, link.primaryId()).kind() != PairRole.Kind.YIELDING)
+                        .isPresent();
+    }
+
+    /** Whether a copy has no cleanup policy, because it delays the primary's change of the policy. An operator can then choose one. */
+    public static boolean awaitsCleanupPolicy(ClusterImage image, String topic) {
+        String key = TopicConfig.CLEANUP_POLICY_CONFIG;
+        return image.state()
+                        .get(StateParts.COPY_DELAYS, topic)
+                        .filter(delays -> delays.settings().containsKey(key))
+                        .isPresent()
+                && ""
+                        .equals(image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic))
+                                .get(key));
     }
 
     /** Returns the reason why the registry takes no new schemas. */

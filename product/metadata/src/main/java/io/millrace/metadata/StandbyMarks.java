@@ -3,8 +3,11 @@ package io.millrace.metadata;
 import io.millrace.metadata.standby.CopyLimits;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.CopyProgress;
+import io.millrace.metadata.standby.PairRole;
+import io.millrace.metadata.standby.RoleEpoch;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.metadata.state.StateScope.Single;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +17,37 @@ public final class StandbyMarks {
 
     public static Optional<StandbyLink> link(ClusterImage image) {
         return image.state().get(StateParts.STANDBY_LINK);
+    }
+
+    /** Whether the feature level lets this cluster store its role. Below it, the epoch is always the first. */
+    public static boolean storesRoles(ClusterImage image) {
+        return image.featureLevel() >= FeatureLevel.TYPED_STATE;
+    }
+
+    /** Returns the role towards another cluster. Without a stored one, it follows from the link. */
+    public static PairRole role(ClusterImage image, String peerId) {
+        return image.state()
+                .get(StateParts.PAIR_ROLES, peerId)
+                .orElseGet(() -> link(image)
+                                .filter(link -> link.primaryId().equals(peerId))
+                                .isPresent()
+                        ? new PairRole(RoleEpoch.first(peerId), PairRole.Kind.STANDBY, Optional.empty())
+                        : new PairRole(
+                                RoleEpoch.first(image.clusterId().toString()),
+                                PairRole.Kind.PRIMARY,
+                                Optional.empty()));
+    }
+
+    /** Returns the link, or else the link that this cluster had before its last promotion, while it watches that former primary. */
+    public static Optional<StandbyLink> linkOrFormer(ClusterImage image) {
+        return link(image)
+                .or(() -> image.state().keys(StateParts.PAIR_ROLES).stream()
+                        .filter(peerId -> role(image, peerId).peerLink().isPresent())
+                        .max(Comparator.comparingLong((String peerId) ->
+                                        role(image, peerId).epoch().sinceMs())
+                                .thenComparing(peerId -> peerId))
+                        .flatMap(peerId ->
+                                role(image, peerId).peerLink().map(theirs -> theirs.reversed(peerId, theirs.own()))));
     }
 
     /** An undeleted topic can have the mark of a link that has ended. It is writable. */

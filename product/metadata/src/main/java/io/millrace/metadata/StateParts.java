@@ -10,11 +10,14 @@ import static io.millrace.metadata.state.StateScope.NAME;
 import static io.millrace.metadata.state.StateScope.PARTITION;
 import static io.millrace.metadata.state.StateScope.TOPIC;
 
+import io.millrace.metadata.standby.CopyDelays;
+import io.millrace.metadata.standby.CopyGap;
 import io.millrace.metadata.standby.CopyLimits;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.CopyProgress;
 import io.millrace.metadata.standby.CopyRow;
 import io.millrace.metadata.standby.InheritedKeys;
+import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.metadata.state.CopyKind;
 import io.millrace.metadata.state.DeadLetterLogin;
@@ -122,6 +125,24 @@ public final class StateParts {
 
     public static final StatePart<String, InheritedKeys> COPY_INHERITED_KEYS =
             part(28, "inherited keys of copies", TOPIC, InheritedKeys.class, IN_NO_COPY);
+
+    /** By the id of the other cluster. Only {@link MetadataCommand.ChangeStandby} changes a role. This part and the next four need level 12. */
+    public static final StatePart<String, PairRole> PAIR_ROLES =
+            part(29, "pair roles", NAME, PairRole.class, IN_NO_COPY);
+
+    /** Marks the groups of a standby that belong to its primary. Only these are deleted when the primary lacks them. */
+    public static final StatePart<String, Boolean> COPIED_GROUPS =
+            part(30, "copied groups", GROUP, Boolean.class, IN_NO_COPY);
+
+    /** Marks the topics that a forced promotion would leave without their part of some transactions. A mark outlasts the copy's deletion. */
+    public static final StatePart<String, Boolean> INCOMPLETE_COPIES =
+            part(31, "incomplete copies", NAME, Boolean.class, IN_NO_COPY);
+
+    public static final StatePart<String, CopyDelays> COPY_DELAYS =
+            part(32, "copy delays", TOPIC, CopyDelays.class, IN_NO_COPY);
+
+    public static final StatePart<TopicPartition, CopyGap> COPY_GAPS =
+            part(33, "copy gaps", PARTITION, CopyGap.class, IN_NO_COPY);
 
     private StateParts() {}
 

@@ -18,6 +18,7 @@ import io.millrace.standby.operation.CountCopyOperation;
 import io.millrace.standby.operation.CreateStandbyOperation;
 import io.millrace.standby.operation.DescribePrimaryOperation;
 import io.millrace.standby.operation.DescribeStandbyOperation;
+import io.millrace.standby.operation.ProbeClusterOperation;
 import io.millrace.standby.operation.PromoteStandbyOperation;
 import io.millrace.standby.operation.PurgeCopyOperation;
 import io.millrace.standby.operation.ReadFinishedJobsOperation;
@@ -53,6 +54,7 @@ public final class Standby implements AutoCloseable {
                 new PromoteStandbyOperation(metadata),
                 new DescribePrimaryOperation(metadata),
                 new CountCopyOperation(metadata),
+                new ProbeClusterOperation(),
                 new PurgeCopyOperation(metadata, replicas),
                 new ReadFinishedJobsOperation(metadata, queues),
                 new DescribeStandbyOperation(this::localStatus));
@@ -113,7 +115,9 @@ public final class Standby implements AutoCloseable {
                 StandbyStatus.UNKNOWN,
                 "",
                 copies.map(LeaderCopies::stoppedTopics).orElse(List.of()),
-                List.of());
+                List.of(),
+                List.of(),
+                StandbyStatus.NO_STANDBY.peer());
         return DescribeStandbyOperation.merge(Stream.concat(Stream.of(stopped), director.map(Director::status).stream())
                 .toList());
     }

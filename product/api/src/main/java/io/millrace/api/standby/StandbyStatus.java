@@ -11,6 +11,8 @@ import java.util.function.ToLongFunction;
  * @param lagMs the age of the primary's state that a forced promotion keeps for certain; {@link #UNKNOWN} before the first
  * @param problem a sentence about the whole link, or empty
  * @param groupsBehind the groups that do not get the primary's offsets, usually because they have members in this cluster
+ * @param refusals the reasons for which the brokers refuse a promotion now
+ * @param peer the former primary, if this cluster has been promoted
  */
 public record StandbyStatus(
         String state,
@@ -20,7 +22,9 @@ public record StandbyStatus(
         long lagMs,
         String problem,
         List<Topic> topics,
-        List<String> groupsBehind) {
+        List<String> groupsBehind,
+        List<Refusal> refusals,
+        Peer peer) {
     public static final OperationType<OperationType.Empty, StandbyStatus> TYPE =
             OperationType.json("DescribeStandby", OperationType.Empty.class, StandbyStatus.class);
 
@@ -39,8 +43,54 @@ public record StandbyStatus(
     /** The primary has deleted the topic, and this cluster still keeps it. */
     public static final String DELETED = "deleted";
 
-    public static final StandbyStatus NO_STANDBY =
-            new StandbyStatus(NONE, "", "", new Selection(List.of(), List.of()), UNKNOWN, "", List.of(), List.of());
+    public static final StandbyStatus NO_STANDBY = ofPrimary(new Peer(Peer.NONE, "", ""));
+
+    /**
+     * @param alsoIfForced false if it concerns only a planned switch
+     * @param endsByItself whether it usually ends within seconds
+     * @param reason sentences with the next step
+     */
+    public record Refusal(boolean alsoIfForced, boolean endsByItself, String reason) {
+        /** A reason that names this option does not apply to a request that allows partial transactions. */
+        public static final String PARTIAL_OPTION = "--allow-partial-transactions";
+    }
+
+    /**
+     * @param state one of the constants
+     * @param problem sentences, or empty
+     */
+    public record Peer(String state, String address, String problem) {
+        /** There is none, or the feature level does not let this cluster remember it. */
+        public static final String NONE = "";
+
+        /** It does not answer, or does not follow yet. */
+        public static final String WAITING = "waiting";
+
+        public static final String FOLLOWS = "follows";
+
+        /** It has learned of the forced promotion, refuses records, and waits for {@code standby create}. */
+        public static final String READ_ONLY = "read-only";
+
+        /** It is a standby, but its link or a topic has stopped. */
+        public static final String STOPPED = "stopped";
+
+        /** It takes records too. */
+        public static final String PRIMARY = "primary";
+    }
+
+    public static StandbyStatus ofPrimary(Peer peer) {
+        return new StandbyStatus(
+                NONE, "", "", new Selection(List.of(), List.of()), UNKNOWN, "", List.of(), List.of(), List.of(), peer);
+    }
+
+    /** Returns the refusals that apply to a request. */
+    public List<Refusal> refusals(PromoteStandbyCall.Request request) {
+        return refusals.stream()
+                .filter(refusal -> refusal.alsoIfForced() || !request.isForced())
+                .filter(refusal -> !request.allowsPartialTransactions()
+                        || !refusal.reason().contains(Refusal.PARTIAL_OPTION))
+                .toList();
+    }
 
     /** The patterns of {@code --topic} and {@code --exclude}. */
     public record Selection(List<String> included, List<String> excluded) {}
@@ -57,7 +107,8 @@ public record StandbyStatus(
     }
 
     public StandbyStatus with(List<Topic> otherTopics, List<String> otherGroups) {
-        return new StandbyStatus(state, primaryId, primaryAddress, selection, lagMs, problem, otherTopics, otherGroups);
+        return new StandbyStatus(
+                state, primaryId, primaryAddress, selection, lagMs, problem, otherTopics, otherGroups, refusals, peer);
     }
 
     public List<Topic> stoppedTopics() {

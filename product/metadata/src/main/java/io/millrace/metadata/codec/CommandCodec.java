@@ -11,6 +11,7 @@ import static io.millrace.metadata.codec.CommandFormatV1.ASSIGN_DIRECTORIES;
 import static io.millrace.metadata.codec.CommandFormatV1.BEGIN_RESTORE_POINT;
 import static io.millrace.metadata.codec.CommandFormatV1.CHANGE_BROKER_STATE;
 import static io.millrace.metadata.codec.CommandFormatV1.CHANGE_CONFIGS;
+import static io.millrace.metadata.codec.CommandFormatV1.CHANGE_PAIR_ROLE;
 import static io.millrace.metadata.codec.CommandFormatV1.CHANGE_STANDBY;
 import static io.millrace.metadata.codec.CommandFormatV1.CHANGE_STATE;
 import static io.millrace.metadata.codec.CommandFormatV1.CHANGE_VOTER_ELIGIBILITY;
@@ -188,7 +189,8 @@ public final class CommandCodec {
             case InheritRemoteLogs inherit -> RemoteFields.write(header(out, INHERIT_REMOTE_LOGS), inherit);
             case RecordRemoteSweeps sweeps -> RemoteFields.write(header(out, RECORD_REMOTE_SWEEPS), sweeps);
             case ForgetRemoteFolder forget -> header(out, FORGET_REMOTE_FOLDER).string(forget.folder());
-            case MetadataCommand.ChangeStandby change -> StandbyFields.write(header(out, CHANGE_STANDBY), change);
+            case MetadataCommand.ChangeStandby change ->
+                StandbyFields.write(header(out, change.role().isPresent() ? CHANGE_PAIR_ROLE : CHANGE_STANDBY), change);
             case BeginRestorePoint _ -> header(out, BEGIN_RESTORE_POINT);
             case KeepRestorePoints keep ->
                 RestorePointFields.writeKept(header(out, KEEP_RESTORE_POINTS).int64(keep.begun()), keep.kept());
@@ -271,7 +273,7 @@ public final class CommandCodec {
             case INHERIT_REMOTE_LOGS -> RemoteFields.inherit(in);
             case RECORD_REMOTE_SWEEPS -> RemoteFields.sweeps(in);
             case FORGET_REMOTE_FOLDER -> new ForgetRemoteFolder(in.string());
-            case CHANGE_STANDBY -> StandbyFields.read(in);
+            case CHANGE_STANDBY, CHANGE_PAIR_ROLE -> StandbyFields.read(in, tag == CHANGE_PAIR_ROLE);
             case BEGIN_RESTORE_POINT -> new BeginRestorePoint();
             case KEEP_RESTORE_POINTS -> new KeepRestorePoints(in.int64(), RestorePointFields.kept(in));
             case RECORD_ORIGIN -> new RecordOrigin(RestorePointFields.origin(in));

@@ -65,6 +65,7 @@ import io.millrace.metadata.legacy.ImageFormatV7;
  * AdoptTopic             = the fields of CreateTopic, firstNew int32, leaderEpoch int32, nextProducerId int64
  * AlterUserGroups        = add [user string, [group string]], remove (the same), activate [string], deactivate [string]
  * ChangeStandby          = expected string, link string, [topicId uuid, expected string, mark string]; each string is JSON, a link may be null
+ * ChangePairRole         = the fields of ChangeStandby, role string (JSON); a ChangeStandby with a role, from level 12 on
  * ChangeState            = [change] (see {@link ImageFormatV9})
  * SkipProducerIds        = random int64
  * RecordUnknownTopics    = [id uuid, name string], timeMs int64
@@ -131,6 +132,7 @@ final class CommandFormatV1 {
     static final int ALTER_USER_GROUPS = 80;
     static final int CHANGE_STANDBY = 90;
     static final int CHANGE_STATE = 91;
+    static final int CHANGE_PAIR_ROLE = 92;
     static final int MIGRATE_CLUSTER = 100;
 
     /** Feature levels that are supported by brokers which write version 1 of a registration. */

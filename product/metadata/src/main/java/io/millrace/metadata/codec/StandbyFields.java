@@ -1,5 +1,6 @@
 package io.millrace.metadata.codec;
 
+import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.ChangeStandby;
 import io.millrace.metadata.MetadataCommand.MarkChange;
 import io.millrace.metadata.standby.CopyMark;
@@ -19,15 +20,19 @@ final class StandbyFields {
                         topic -> out.uuid(topic.topicId())
                                 .string(RecordJson.write(topic.expected()))
                                 .string(RecordJson.write(topic.mark())));
+        change.role().ifPresent(role -> out.string(RecordJson.write(role)));
     }
 
-    static ChangeStandby read(MetadataReader in) {
+    static ChangeStandby read(MetadataReader in, boolean hasRole) {
         return new ChangeStandby(
                 link(in),
                 link(in),
                 in.list(
                         CommandFormatV1.UUID_BYTES,
-                        () -> new MarkChange(in.uuid(), CopyMark.parse(in.string()), CopyMark.parse(in.string()))));
+                        () -> new MarkChange(in.uuid(), CopyMark.parse(in.string()), CopyMark.parse(in.string()))),
+                hasRole
+                        ? Optional.of(RecordJson.read(MetadataCommand.PairRoleChange.class, in.string()))
+                        : Optional.empty());
     }
 
     private static Optional<StandbyLink> link(MetadataReader in) {

@@ -11,11 +11,12 @@ import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.state.StatePart;
 import io.millrace.metadata.state.StateScope.Single;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Applies the changes of a standby's link and topics. */
+/** Applies the changes of a standby's link, role and topics. */
 final class StandbyCommands {
     /** These hold only until the topic's mark changes, because a mark can truncate the topic. */
     private static final Set<StatePart<?, ?>> OF_MARK =
@@ -24,7 +25,10 @@ final class StandbyCommands {
     private StandbyCommands() {}
 
     static Applied change(ClusterImage image, MetadataCommand.ChangeStandby command) {
-        if (!StandbyMarks.link(image).equals(command.expected())) {
+        if (!StandbyMarks.link(image).equals(command.expected())
+                || !command.role().stream()
+                        .allMatch(change ->
+                                StandbyMarks.role(image, change.peerId()).equals(change.expected()))) {
             throw new RefusedCommandException(
                     Errors.INVALID_UPDATE_VERSION, "The standby has changed meanwhile. See 'millrace standby status'");
         }
@@ -32,6 +36,11 @@ final class StandbyCommands {
         if (!command.link().equals(command.expected())) {
             next.state(StateParts.STANDBY_LINK.change(Single.KEY, command.link()));
         }
+        command.role()
+                .filter(change -> !image.state()
+                        .get(StateParts.PAIR_ROLES, change.peerId())
+                        .equals(Optional.of(change.role())))
+                .ifPresent(change -> next.state(StateParts.PAIR_ROLES.set(change.peerId(), change.role())));
         for (MetadataCommand.MarkChange change : command.topics()) {
             image.topic(change.topicId()).ifPresent(topic -> mark(image, next, topic, change));
         }

@@ -7,6 +7,7 @@ import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.MetadataCommand.DeleteTopic;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.ReadOnly;
 import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.PinnedReplicas;
@@ -37,6 +38,9 @@ final class TopicCommands {
         String name = command.name();
         requireFreeName(image, name);
         requireUnusedId(image, command.id());
+        ReadOnly.newTopic(image, name).ifPresent(reason -> {
+            throw new RefusedCommandException(Errors.POLICY_VIOLATION, reason);
+        });
         if (command.assignment().isEmpty()) {
             throw new RefusedCommandException(Errors.INVALID_PARTITIONS, "A topic needs at least one partition");
         }

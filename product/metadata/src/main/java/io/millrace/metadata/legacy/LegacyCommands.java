@@ -54,7 +54,8 @@ public final class LegacyCommands {
             case MetadataCommand.SkipProducerIds _,
                     MetadataCommand.RecordUnknownTopics _,
                     MetadataCommand.AlterUserGroups _ -> LegacyLevel.IDENTITIES;
-            case MetadataCommand.ChangeStandby _ -> FeatureLevel.OLDEST;
+            case MetadataCommand.ChangeStandby change ->
+                change.role().isPresent() ? FeatureLevel.TYPED_STATE : FeatureLevel.OLDEST;
             default -> 0;
         };
     }

@@ -55,6 +55,14 @@ public record CopyMark(Role role, String sourceId, int sourceEpoch, Rewind rewin
         return role != Role.WRITABLE;
     }
 
+    /**
+     * Whether the log takes a transaction marker from a coordinator of this cluster. A held log takes only those that end its records, so it stops
+     * growing even if producers go on aborting the transactions that it has refused.
+     */
+    public boolean takesMarker(boolean isTransactionOpen) {
+        return role == Role.WRITABLE || (role == Role.HELD && isTransactionOpen);
+    }
+
     /** Whether the log has only records of the primary. */
     public boolean isCopy() {
         return role == Role.COPY || role == Role.STOPPED;

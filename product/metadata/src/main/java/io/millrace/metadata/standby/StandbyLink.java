@@ -1,8 +1,11 @@
 package io.millrace.metadata.standby;
 
+import io.millrace.protocol.ConnectTopics;
 import io.millrace.protocol.operation.RecordJson;
+import io.millrace.system.Wildcards;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.CommonClientConfigs;
 
 /**
@@ -26,10 +29,10 @@ public record StandbyLink(
     public enum Phase {
         FOLLOWING,
 
-        /** The primary takes no more records, and this cluster copies the rest. */
+        /** The primary is made to refuse records, and this cluster copies the rest. */
         SWITCHING,
 
-        /** The copy is complete, and has stopped. */
+        /** The copy is complete, and has stopped. The primary is asked to hand over its role. */
         STOPPED,
 
         /** The copy has stopped, perhaps within transactions. */
@@ -50,6 +53,11 @@ public record StandbyLink(
     /** Returns the link that the primary gets in a planned switch. */
     public StandbyLink reversed(String ownId, Map<String, String> presentOwn) {
         return new StandbyLink(ownId, presentOwn, primary, included, excluded, keepMs, false, Phase.FOLLOWING);
+    }
+
+    /** Returns the test for the names of the topics that the patterns choose. */
+    public Predicate<String> selection() {
+        return Wildcards.selector(included, excluded).and(name -> !ConnectTopics.isTransient(name));
     }
 
     public boolean copies() {

@@ -46,7 +46,13 @@ class StateFieldsTest {
                         "25 String Long",
                         "26 TopicPartition String",
                         "27 String (List<Long>)",
-                        "28 String (List<String>)");
+                        "28 String (List<String>)",
+                        "29 String ((long String long) PRIMARY|YIELDING|DEPOSED|STANDBY|DETACHED Optional<(String Map<String String>"
+                                + " Map<String String> List<String> List<String> long boolean FOLLOWING|SWITCHING|STOPPED|FORCED|PROMOTED)>)",
+                        "30 String Boolean",
+                        "31 String Boolean",
+                        "32 String (Optional<Long> Map<String (String long)> Optional<(List<Long> long)>)",
+                        "33 TopicPartition (long long)");
     }
 
     private static String layout(Type type) {

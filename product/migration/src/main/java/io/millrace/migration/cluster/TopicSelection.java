@@ -2,13 +2,11 @@ package io.millrace.migration.cluster;
 
 import io.millrace.migration.MigrationException;
 import io.millrace.protocol.ConnectTopics;
-import java.util.Arrays;
+import io.millrace.system.Wildcards;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -26,7 +24,8 @@ public record TopicSelection(List<String> included, List<String> excluded) {
     public Set<String> select(Set<String> names) {
         Set<String> selected = new TreeSet<>(included.isEmpty() ? names : Set.of());
         for (String pattern : included) {
-            List<String> matching = names.stream().filter(matcher(pattern)).toList();
+            List<String> matching =
+                    names.stream().filter(Wildcards.matcher(pattern)).toList();
             if (matching.isEmpty()) {
                 throw new MigrationException(
                         MigrationException.Kind.NOT_FOUND,
@@ -34,7 +33,7 @@ public record TopicSelection(List<String> included, List<String> excluded) {
             }
             selected.addAll(matching);
         }
-        excluded.forEach(pattern -> selected.removeIf(matcher(pattern)));
+        excluded.forEach(pattern -> selected.removeIf(Wildcards.matcher(pattern)));
         selected.removeIf(ConnectTopics::isTransient);
         return selected;
     }
@@ -54,25 +53,14 @@ public record TopicSelection(List<String> included, List<String> excluded) {
 
     /** As {@link #select}, for one topic. */
     public boolean includes(String name) {
-        return (included.isEmpty()
-                        || included.stream()
-                                .anyMatch(pattern -> matcher(pattern).test(name)))
-                && excluded.stream().noneMatch(pattern -> matcher(pattern).test(name))
-                && !ConnectTopics.isTransient(name);
+        return Wildcards.selector(included, excluded).test(name) && !ConnectTopics.isTransient(name);
     }
 
     /** Drops the included patterns that match none of the names, unless that would drop all. */
     public TopicSelection withoutUnmatched(Set<String> names) {
         List<String> matching = included.stream()
-                .filter(pattern -> names.stream().anyMatch(matcher(pattern)))
+                .filter(pattern -> names.stream().anyMatch(Wildcards.matcher(pattern)))
                 .toList();
         return matching.isEmpty() ? this : new TopicSelection(matching, excluded);
-    }
-
-    private static Predicate<String> matcher(String pattern) {
-        return Pattern.compile(Arrays.stream(pattern.strip().split("\\*+", -1))
-                        .map(Pattern::quote)
-                        .collect(Collectors.joining(".*")))
-                .asMatchPredicate();
     }
 }

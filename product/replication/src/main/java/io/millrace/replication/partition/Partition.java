@@ -55,6 +55,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -365,12 +366,39 @@ public final class Partition {
      */
     public CompletableFuture<Errors> endTransaction(
             long producerId, short epoch, TransactionMarker marker, TransactionVerificationState terms) {
-        if (copyRole.mark().isCopy()) {
+        if (isCopy()) {
             return CompletableFuture.completedFuture(Errors.NONE); // no transaction of this cluster has records here
         }
         var append = new TransactionMarkerAppend(marker.batch(nowMs(), producerId, epoch), terms);
+        if (isReadOnly()) {
+            return endHeldTransaction(producerId, append);
+        }
         append(append);
         return append.outcome();
+    }
+
+    /** An earlier marker may have ended the transaction, so the log has to be committed before this one counts as needless. */
+    private CompletableFuture<Errors> endHeldTransaction(long producerId, TransactionMarkerAppend marker) {
+        return log().thenCompose(open -> open.producers().thenCompose(producers -> {
+                    if (copyRole.mark()
+                            .takesMarker(producers.stream()
+                                    .anyMatch(
+                                            each -> each.producerId() == producerId && each.transactionStart() >= 0))) {
+                        append(marker);
+                        return marker.outcome();
+                    }
+                    Errors error = check(RecordBatch.NO_PARTITION_LEADER_EPOCH);
+                    return CompletableFuture.completedFuture(
+                            error == Errors.NONE
+                                            && highWatermark().offset()
+                                                    < open.end().offset()
+                                    ? Errors.REQUEST_TIMED_OUT
+                                    : error);
+                }))
+                .exceptionally(failure -> {
+                    LOG.debug("{}: cannot read the producers for a marker", id, failure);
+                    return Errors.NOT_LEADER_OR_FOLLOWER;
+                });
     }
 
     /** Fails the appends with acks=all that have timed out. Their records stay in the log. */

@@ -93,7 +93,9 @@ public final class Director implements AutoCloseable {
                         : Math.max(0, metadata.clock().millis() - last.cutTimeMs()),
                 problem,
                 last.topics(),
-                last.groupsBehind());
+                last.groupsBehind(),
+                List.of(),
+                StandbyStatus.NO_STANDBY.peer());
     }
 
     private void run() {

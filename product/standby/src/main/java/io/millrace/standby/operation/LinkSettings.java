@@ -69,10 +69,14 @@ public final class LinkSettings {
 
     /** Looks up the names of the bootstrap servers. */
     public static ClusterLogs connect(Map<String, String> settings) {
+        return connect(settings, TIMEOUT_MS);
+    }
+
+    static ClusterLogs connect(Map<String, String> settings, int timeoutMs) {
         Map<String, Object> all = new HashMap<>(settings);
         all.put(CommonClientConfigs.CLIENT_ID_CONFIG, "millrace-standby");
-        all.put(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MS);
-        all.put(CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MS);
+        all.put(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG, timeoutMs);
+        all.put(CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG, timeoutMs);
         all.put(CommonClientConfigs.METRIC_REPORTER_CLASSES_CONFIG, "");
         return new ClusterLogs(all);
     }

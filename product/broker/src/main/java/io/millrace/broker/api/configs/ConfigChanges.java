@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.PolicyViolationException;
@@ -92,7 +93,11 @@ public record ConfigChanges(
         ConfigChange planned = change.planner().plan(image, change.id().toResource());
         if (planned.resource().type() == ConfigResource.Type.TOPIC
                 && !Stream.concat(planned.set().keySet().stream(), planned.remove().stream())
-                        .allMatch(key -> key.endsWith(".replicas"))) {
+                        .allMatch(key -> key.endsWith(".replicas")
+                                || (key.equals(TopicConfig.CLEANUP_POLICY_CONFIG)
+                                        && planned.set().containsKey(key)
+                                        && ReadOnly.awaitsCleanupPolicy(
+                                                image, change.id().name())))) {
             ReadOnly.topic(image, change.id().name())
                     .filter(_ -> !context.access().isBroker())
                     .ifPresent(reason -> {

@@ -1,6 +1,7 @@
 package io.millrace.broker.api.groups;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ReadOnly;
 import io.millrace.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -43,6 +44,9 @@ final class ResolvedOffsetCommit {
         if (topicImage.isEmpty()) {
             Errors error = byId ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
             topic.partitions().forEach(partition -> reject(topic, partition, error));
+        } else if (ReadOnly.refusesOffsets(image, topicImage.get().name())) {
+            topic.setName(topicImage.get().name()).setTopicId(topicImage.get().id());
+            topic.partitions().forEach(partition -> reject(topic, partition, Errors.POLICY_VIOLATION));
         } else {
             resolve(topic, topicImage.get());
         }

@@ -16,7 +16,7 @@ public final class TransactionApis {
                 new InitProducerIdHandler(ids, transactions::initProducerId),
                 new AddPartitionsToTxnHandler(metadata, transactions),
                 new AddOffsetsToTxnHandler(groups, transactions),
-                new EndTxnHandler(transactions),
+                new EndTxnHandler(metadata, transactions),
                 new DescribeTransactionsHandler(transactions),
                 new ListTransactionsHandler(transactions));
     }

@@ -2,13 +2,14 @@ package io.millrace.cli.record;
 
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
-import io.millrace.cli.report.AdminFacts;
+import io.millrace.client.ResourceReader;
 import io.millrace.formats.SplitKeys;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +31,18 @@ final class CopiedKeys {
     /** Asks the cluster: see {@link SplitKeys#needForOrder}. */
     static Optional<String> needForOrder(ClientOptions client, List<String> topics) {
         try (Admin admin = client.admin()) {
-            return SplitKeys.needForOrder(
-                    topics, name -> AdminFacts.topicConfig(admin, name).get(TopicConfig.CLEANUP_POLICY_CONFIG));
+            return SplitKeys.needForOrder(topics, name -> cleanupPolicy(admin, name));
+        }
+    }
+
+    private static @Nullable String cleanupPolicy(Admin admin, String topic) {
+        try {
+            return new ResourceReader(admin)
+                    .topicConfig(topic)
+                    .get(TopicConfig.CLEANUP_POLICY_CONFIG)
+                    .value();
+        } catch (AuthorizationException _) {
+            return null;
         }
     }
 

@@ -12,8 +12,10 @@ sealed interface BatchProbe {
      *
      * @param baseOffset the offset of its first record if there were no gaps between its records and its end. Compaction leaves such gaps
      * @param isSkipped whether it has nothing for an application: it is a transaction marker, aborted, or emptied by compaction
+     * @param spanMs time from its first record to its newest
      */
-    record Batch(long baseOffset, long lastOffset, long writtenMs, boolean isSkipped, boolean isTransactional)
+    record Batch(
+            long baseOffset, long lastOffset, long writtenMs, long spanMs, boolean isSkipped, boolean isTransactional)
             implements BatchProbe {}
 
     enum Missing implements BatchProbe {
@@ -37,12 +39,13 @@ sealed interface BatchProbe {
                         && transaction.firstOffset() <= lastOffset);
         boolean hasCreateTime =
                 !RecordBatchFormat.isLogAppendTime(header, at) && !RecordBatchFormat.hasDeleteHorizon(header, at);
+        long newestMs = RecordBatchFormat.maxTimestamp(header, at);
+        long writtenMs = hasCreateTime ? RecordBatchFormat.baseTimestamp(header, at) : newestMs;
         return new Batch(
                 lastOffset + 1 - RecordBatchFormat.recordCount(header, at),
                 lastOffset,
-                hasCreateTime
-                        ? RecordBatchFormat.baseTimestamp(header, at)
-                        : RecordBatchFormat.maxTimestamp(header, at),
+                writtenMs,
+                newestMs - writtenMs,
                 isAborted || RecordBatchFormat.isControl(header, at) || RecordBatchFormat.recordCount(header, at) == 0,
                 isTransactional);
     }

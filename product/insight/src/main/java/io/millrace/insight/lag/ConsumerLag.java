@@ -29,7 +29,8 @@ public final class ConsumerLag {
 
     private static final Range NO_RANGE = new Range(UNKNOWN, UNKNOWN);
     /** Records in tiered storage come last, so that a slow store does not use up the time of the others. */
-    private static final List<Step> READS = List.of(Step.READ_COMMITTED, Step.READ_UNCOMMITTED, Step.DOWNLOAD);
+    private static final List<Step> READS =
+            List.of(Step.READ_COMMITTED, Step.READ_UNCOMMITTED, Step.READ_RECORD, Step.DOWNLOAD);
 
     private static final int PARTITIONS_PER_READ_MAX = 500;
     private static final long RECHECK_INTERVAL_MS = 120_000;
@@ -155,7 +156,9 @@ public final class ConsumerLag {
                 return searches;
             }
             Map<Position, UnreadSearch> round = new LinkedHashMap<>();
-            take(Objects.requireNonNull(queues.get(step)), step == Step.DOWNLOAD ? 1 : PARTITIONS_PER_READ_MAX)
+            take(
+                            Objects.requireNonNull(queues.get(step)),
+                            step == Step.DOWNLOAD || step == Step.READ_RECORD ? 1 : PARTITIONS_PER_READ_MAX)
                     .forEach(position -> round.put(position, searches.get(position)));
             advance(round, step, remainingMs);
             round.forEach(update);
@@ -171,6 +174,11 @@ public final class ConsumerLag {
     }
 
     private void advance(Map<Position, UnreadSearch> round, Step step, int remainingMs) {
+        if (step == Step.READ_RECORD) {
+            round.replaceAll((position, search) ->
+                    search.afterRecord(logs.timestampAt(position.partition(), search.offset(), remainingMs)));
+            return;
+        }
         Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
         round.forEach((position, search) -> offsets.put(position.partition(), search.offset()));
         Map<TopicPartition, BatchProbe> probes = logs.probe(

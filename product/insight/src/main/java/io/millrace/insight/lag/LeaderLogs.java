@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
@@ -100,6 +101,16 @@ public final class LeaderLogs {
                 .get(id);
         boolean isExact = first == Missing.NO_BATCH || (first instanceof BatchProbe.Batch batch && !batch.isSkipped());
         return isExact ? listed : new TimestampScan(timestampMs).run(remote, leader, id, listed);
+    }
+
+    /** Reads the timestamp of the first record from an offset on, in the batch with that offset. Empty if that fails. */
+    OptionalLong timestampAt(TopicPartition id, long offset, int downloadWaitMs) {
+        try {
+            return new FirstTimestamp().read(remote, leader(id), id, offset, downloadWaitMs);
+        } catch (IOException | KafkaException e) {
+            LOG.debug("Cannot read {} at offset {}", id, offset, e);
+            return OptionalLong.empty();
+        }
     }
 
     /** The answer of ListOffsets, which can be a transaction marker. */

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -44,6 +45,20 @@ public record KeySample(int partitionCount, Set<Key> keys) {
         Optional<KeyPartitioner> grown =
                 first(each -> IntStream.rangeClosed(1, partitionCount).anyMatch(earlier -> fits(each, earlier)));
         return grown.filter(KeyPartitioner.MURMUR2::equals).or(() -> exact).or(() -> grown);
+    }
+
+    /**
+     * As {@link #partitioner}, for each key. A few keys can fit both murmur2 before the topic grew, and another partitioner now. A key of
+     * the sample then stays in its partition, where a tombstone has to find it.
+     */
+    public Optional<Function<byte[], KeyPartitioner>> partitionerByKey() {
+        Optional<KeyPartitioner> exact = first(each -> fits(each, partitionCount));
+        return partitioner().map(likely -> {
+            KeyPartitioner ofSample = exact.orElse(likely);
+            return key -> ofSample != likely && keys.contains(Key.of(ofSample.partition(key, partitionCount), key))
+                    ? ofSample
+                    : likely;
+        });
     }
 
     private boolean fits(KeyPartitioner partitioner, int earlierCount) {

@@ -32,4 +32,21 @@ class KeySampleTest {
         assertThat(new KeySample(3, Set.of()).partitioner()).contains(KeyPartitioner.MURMUR2);
         assertThat(sample(3, KeyPartitioner.CRC32, 1).partitioner()).contains(KeyPartitioner.MURMUR2);
     }
+
+    @Test
+    void keepsAKeyOfASmallSampleInItsPartition() {
+        for (KeyPartitioner writer : KeyPartitioner.values()) {
+            for (int i = 0; i < 100; i++) {
+                byte[] key = ("customer-" + i).getBytes(UTF_8);
+                int written = writer.partition(key, 3);
+                var byKey = new KeySample(3, Set.of(KeySample.Key.of(written, key)))
+                        .partitionerByKey()
+                        .orElseThrow();
+
+                assertThat(byKey.apply(key).partition(key, 3))
+                        .as("%s of customer-%d", writer, i)
+                        .isEqualTo(written);
+            }
+        }
+    }
 }

@@ -8,7 +8,7 @@ import io.millrace.sql.QueryException;
 import java.io.PrintWriter;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.Function;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -37,6 +37,7 @@ final class PartitionOptions {
 
     private boolean isSampled;
     private boolean fitsNoPartitioner;
+    private Function<byte[], KeyPartitioner> sampled = _ -> KeyPartitioner.MURMUR2;
 
     void check() {
         if (keepsPartitions && partitioner != null) {
@@ -74,7 +75,7 @@ final class PartitionOptions {
                     + " fit neither murmur2, crc32 nor fnv1a, so a tombstone could miss its key. Add --partition with the"
                     + " partition of the key, or --partitioner with that of the key's producer.");
         }
-        return placeBy(Objects.requireNonNullElse(partitioner, KeyPartitioner.MURMUR2), next, producer);
+        return placeBy(partitioner == null ? sampled.apply(next.key()) : partitioner, next, producer);
     }
 
     /** Returns the record with the partition of its key, unless the producer or the user chooses that. May wait for the topic's metadata. */
@@ -95,8 +96,9 @@ final class PartitionOptions {
             return;
         }
         try {
-            partitioner = LatestKeys.read(client, partitions).partitioner().orElse(null);
-            fitsNoPartitioner = partitioner == null;
+            var found = LatestKeys.read(client, partitions).partitionerByKey();
+            fitsNoPartitioner = found.isEmpty();
+            sampled = found.orElse(sampled);
         } catch (TopicAuthorizationException _) {
             // A writer needs no permission to read, and then writes as Java's producer does.
         } catch (KafkaException | QueryException e) {

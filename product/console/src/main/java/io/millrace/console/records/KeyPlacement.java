@@ -46,7 +46,8 @@ final class KeyPlacement implements FetchedBatches.Visitor {
             sample();
         }
         isSampled = true;
-        Optional<KeyPartitioner> found = new KeySample(count, keys).partitioner();
+        Optional<KeyPartitioner> found =
+                new KeySample(count, keys).partitionerByKey().map(byKey -> byKey.apply(key));
         if (isCopy && found.isEmpty()) {
             throw new ConsoleException("The latest keys of " + topic.name()
                     + " fit neither murmur2, crc32 nor fnv1a, so a key could end up in two partitions. Use 'millrace replay'"

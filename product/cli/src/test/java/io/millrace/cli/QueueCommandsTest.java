@@ -113,6 +113,7 @@ class QueueCommandsTest {
         assertThat(groupPage("jobs")).contains("\"count\":3", "Dead letters of group jobs in topic dlq.jobs: 3");
         assertThat(commands.run("queue redrive jobs --dry-run")).contains("this gives 2 records");
         assertThat(commands.run("queue redrive jobs")).contains("Gave 2 records", "record is deleted: 1");
+        assertThat(commands.run("cluster changes")).containsOnlyOnce("dead letters redriven: 2");
         stop();
         start(data);
         assertThat(work("jobs", 2, "a3", AcknowledgeType.REJECT)).containsExactly("a2#1", "a3#1");

@@ -31,6 +31,10 @@ public final class WorkerRequests {
         this.calls = new ConnectLog(image, brokers, ConnectTopics.CALLS);
     }
 
+    ConnectorReports reports() {
+        return reports;
+    }
+
     /** The path of a connector in the REST API. */
     static String path(String connector) {
         if (connector.isBlank() || connector.matches("\\.\\.?")) {

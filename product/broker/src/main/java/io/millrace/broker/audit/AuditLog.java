@@ -3,6 +3,7 @@ package io.millrace.broker.audit;
 import io.millrace.metadata.config.keys.BrokerAclKeys;
 import io.millrace.protocol.TokenPrincipal;
 import io.millrace.security.acl.AclDecision;
+import io.millrace.security.acl.AclPatterns;
 import io.millrace.security.acl.ClientAccess;
 import io.millrace.security.acl.SubjectAcls;
 import java.net.InetAddress;
@@ -184,6 +185,7 @@ public final class AuditLog {
                 + ' '
                 + resource(pattern.resourceType(), pattern.name())
                 + (pattern.patternType() == PatternType.PREFIXED ? "*" : "")
+                + (AclPatterns.hasPlainAsterisk(pattern) ? " (no wildcard)" : "")
                 + (entry.host().equals("*") ? "" : " from " + entry.host());
     }
 

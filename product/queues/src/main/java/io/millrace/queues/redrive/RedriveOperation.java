@@ -90,7 +90,16 @@ public record RedriveOperation(ShareStateStore states, ShareRequests requests, L
             throw Errors.GROUP_ID_NOT_FOUND.exception(
                     "The group has no offset in this partition. Start a worker first.");
         }
-        return requests.redrive(key, log.partition(), redrive);
+        return requests.redrive(key, log.partition(), redrive).thenApply(counts -> {
+            if (!request.dryRun() && counts.returned() > 0) {
+                var _ = context.changed(
+                        "group",
+                        request.group(),
+                        "dead letters redriven: " + counts.returned() + " to " + source.topic() + '-'
+                                + source.partition());
+            }
+            return counts;
+        });
     }
 
     /** A position behind the end of the dead-letter topic would make later redrives skip the letters up to it. */

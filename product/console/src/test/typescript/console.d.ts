@@ -24,6 +24,8 @@ interface Order {
   byBroker?: Values;
 }
 
+/** Data from which a form starts. The form sends the token back, and the broker refuses its change if the data is another one by then. */
+interface Based { basis: string }
 interface Rows<Row> { total: number; rows: Row[]; missingBrokers?: number[] }
 interface Problem {
   level: string; title: string; action: string; check?: string;
@@ -53,7 +55,7 @@ interface Partition {
 interface Tiered {
   localBytes: number; remoteBytes: number; inheritedBytes: number; uploadLagBytes: number; uploadError: string; restorePointAgeMs: number;
 }
-interface Setting {
+interface Setting extends Based {
   key: string; value: string | null; own: boolean; source: string; sensitive: boolean; readOnly: boolean; documentation: string | null;
   mayChange: boolean;
 }
@@ -66,8 +68,8 @@ interface GroupPartition extends Lag {
     keys: { key: string; offset: number; held: number }[];
   } | null;
 }
-interface Broker {
-  id: number; running: boolean; controller: boolean; cordoned: boolean; maintenance: boolean; rack: string | null; addresses: string[];
+interface Broker extends Based {
+  id: number; running: boolean; fenced: boolean; controller: boolean; cordoned: boolean; maintenance: boolean; rack: string | null; addresses: string[];
   leaders: number; replicas: number; behind: number; version: string; commit: string;
 }
 interface Disk {
@@ -93,12 +95,13 @@ interface StoredRecord {
   partition: number; offset: number; timestamp: number; cells?: string[]; headersCut?: boolean;
   key: Payload | null; value: Payload | null; headers: { key: string; value: Payload | null }[];
 }
-interface Acl {
+interface Acl extends Based {
   principal: string; host: string; operation: string; permission: string; type: string; name: string; pattern: string; subject: string | null;
   warning: string | null;
 }
-interface Quota { entity: Record<string, string | null>; key: string; value: number }
-interface Plan extends Rows<{ partition: string; before: number[]; after: number[]; reason: string; bytes: number }> { bytes: number; elections?: number; remaining?: string[]; staying?: number }
+interface Quota extends Based { entity: Record<string, string | null>; key: string; value: number }
+interface DeletedTopic { topic: string; topicId: string; partitions: number; deletedMs: number; remainingMs: number; sizeBytes: number }
+interface Plan extends Based, Rows<{ partition: string; before: number[]; after: number[]; reason: string; bytes: number }> { bytes: number; elections?: number; remaining?: string[]; staying?: number }
 
 /** The answers to GET /api/NAME. */
 interface Reads {
@@ -111,12 +114,12 @@ interface Reads {
   connectors: Rows<ConnectorRow> & { activeWorkers: string[] };
   'connector-classes': { names: string[] };
   cluster: { brokers: Broker[]; directories: Disk[]; racks: RackTraffic[] };
-  moves: {
+  moves: Based & {
     planned: number; done: number; active: number; failure: string | null;
     replicas: Rows<{ topic: string; partition: number; broker: number; moving: boolean; copied: number | null; bytes: number }>;
   };
   topics: { total: number; topics: Topic[]; missingBrokers: number[] };
-  topic: Topic & { undeleteMs: number; tiered: Tiered | null; layout: Partition[]; missingBrokers: number[]; allowed: Operation[] };
+  topic: Topic & Based & { undeleteMs: number; tiered: Tiered | null; layout: Partition[]; missingBrokers: number[]; allowed: Operation[] };
   'topic-names': Rows<string>;
   'topic-config': Rows<Setting>;
   'group-config': Rows<Setting>;
@@ -125,24 +128,25 @@ interface Reads {
   clients: Rows<ClientUsage>;
   throttled: Rows<ClientUsage>;
   changes: Rows<Identity & { timeMs: number; kind: string; name: string; change: string }>;
-  records: {
+  records: Based & {
     records: StoredRecord[]; at: string; scanned: number; left: number; unavailable: number; heldBack: number; filterError: string | null;
     warning: string | null; window?: number; unreadMs?: number; complete?: boolean; columns: string[]; fields: string[];
   };
   subjects: Rows<SubjectRow> & { external: boolean };
   'topic-subjects': Rows<string>;
-  subject: SchemaText & Registration & {
+  subject: SchemaText & Based & Registration & {
     versions: number[]; id: number; guid: string | null; compatibility: string; against?: number; changes?: DiffLine[][];
     referencedBy: Registration[]; moreReferrers: number; topics: string[]; referringTopics: string[]; external: boolean;
   };
   schema: SchemaText & { registrations: Rows<Registration> };
   groups: { total: number; groups: Group[]; missingBrokers: number[] };
-  group: Group & {
+  group: Group & Based & {
     nowMs: number; history: number[][]; causes: Problem[]; unchecked: Problem[]; missingBrokers: number[];
     members: { id: string; client: string; host: string; partitions: string[] }[];
     partitions: GroupPartition[]; deadLetters: DeadLetters | null; allowed: Operation[]; readableTopics: string[];
   };
-  users: Rows<{ name: string; mechanisms: string[]; groups: string[]; unrestricted: boolean }>;
+  'deleted-topics': Rows<{ deleted: DeletedTopic; mayRestore: boolean }>;
+  users: Rows<Based & { name: string; mechanisms: string[]; groups: string[]; unrestricted: boolean }>;
   acls: Rows<Acl> & { enforced: boolean };
   quotas: Rows<Quota>;
   teams: Rows<{ prefix: string; key: string; limit: string; use: string; isNearlyFull: boolean }>;
@@ -151,10 +155,12 @@ interface Reads {
 
 interface ProviderTokens { token: string; refreshToken: string; lifetimeMs: number }
 
-type PlainChange = 'logout' | 'create-topic' | 'add-partitions' | 'configure-topic' | 'purge-topic' | 'delete-topic'
-  | 'create-connector' | 'configure-connector' | 'pause-connector' | 'resume-connector' | 'restart-connector'
-  | 'configure-group' | 'delete-group' | 'delete-offsets' | 'configure-broker' | 'uncordon' | 'cancel-moves' | 'set-user'
-  | 'delete-user' | 'remove-acl' | 'set-quota' | 'register-schema';
+/** The changes that the broker can also preview. */
+type ReviewedChange = 'add-partitions' | 'configure-topic' | 'purge-topic' | 'delete-topic' | 'delete-connector' | 'configure-group'
+  | 'delete-group' | 'delete-offsets' | 'configure-broker' | 'delete-user' | 'remove-acl' | 'set-quota';
+
+type PlainChange = ReviewedChange | 'logout' | 'create-topic' | 'undelete-topic' | 'create-connector' | 'configure-connector' | 'pause-connector'
+  | 'resume-connector' | 'restart-connector' | 'uncordon' | 'cancel-moves' | 'set-user' | 'add-acl' | 'register-schema';
 
 /** The answers to POST /api/NAME. */
 interface Changes extends Record<PlainChange, object> {
@@ -162,13 +168,12 @@ interface Changes extends Record<PlainChange, object> {
   'sso-begin': { url: string; state: string; nonce: string; verifier: string };
   'sso-end': ProviderTokens;
   'sso-revoke': { revoked: boolean };
-  'add-acl': { warning: string | null };
   'validate-connector': { settings: ConnectorSetting[] };
   'check-schema': { version: number | null; problems: string[] };
   produce: { partition: number; offset: number };
   'send-again': { sent: number; failure?: string; throttled?: boolean };
-  'reset-offsets': { partitions: { topic: string; partition: number; before: number | null; after: number; lag: number }[] };
-  redrive: { counts: { returned: number; skipped: number; deleted: number; remaining: number }; problems: string[] };
+  'reset-offsets': Based & { partitions: { topic: string; partition: number; before: number | null; after: number; lag: number }[] };
+  redrive: Based & { counts: { returned: number; skipped: number; deleted: number; remaining: number }; problems: string[] };
   rebalance: Plan;
   drain: Plan;
 }
@@ -177,11 +182,12 @@ interface ConnectorSetting {
   key: string; isRequired: boolean; isImportant: boolean; isSecret: boolean; defaultValue: string; documentation: string; choices: string[]; errors: string[];
 }
 
-interface ConnectorRow {
+interface ConnectorRow extends Based {
   workers: string; runningTasks: number; lag: number;
   verdict: { state: string; problem: string; action: string };
   connector: {
     name: string; type: string; consumerGroup: string; config: Values;
-    tasks: unknown[]; skipped: { records: number; deadLetters: number }; history: { failedMs: number; lastError: string };
+    instance: { state: string }; tasks: { state: string }[];
+    skipped: { records: number; deadLetters: number }; history: { failedMs: number; lastError: string };
   };
 }

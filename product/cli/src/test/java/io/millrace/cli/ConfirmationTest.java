@@ -87,7 +87,7 @@ class ConfirmationTest {
                     "retention.bytes: 1073741824 -> default",
                     "config get retention.bytes --topic NAME"),
             entry("group reset", "NAME --from 0", "PREVIOUS\nNAME +0 +0 +1\n", "group describe NAME"),
-            entry("group delete", "NAME", "OFFSET\nNAME +0 +1\n", "group list"),
+            entry("group delete", "NAME", "offsets:\n  NAME-0 at offset 1\n", "group list"),
             entry("schema delete", "NAME", "deletes version 1 of NAME", "schema list"),
             entry("transaction abort", "NAME", "fences the producer NAME", "transaction describe NAME --json"),
             entry(

@@ -16,7 +16,6 @@ import io.millrace.connect.guard.AccessFilter;
 import io.millrace.server.BrokerServer;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -35,13 +34,10 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
@@ -122,7 +118,8 @@ class ConnectCommandsTest {
         Files.writeString(
                 Files.createDirectory(files.resolve("tables")).resolve("names.csv"), "id,name\n1,one\n2,two\n");
         assertThat(new InProcessCommands("")
-                        .run("connect plugin add " + pluginArchive() + " --plugins " + files.resolve("plugins")))
+                        .run("connect plugin add " + PluginArchive.writeTo(files) + " --plugins "
+                                + files.resolve("plugins")))
                 .containsPattern("sink +" + FileSink.class.getName() + " +7");
         followAudit();
         startWorker();
@@ -130,27 +127,7 @@ class ConnectCommandsTest {
     }
 
     private static String address(String listener) {
-        return "127.0.0.1:"
-                + Objects.requireNonNull(broker.addresses().get(listener)).getPort();
-    }
-
-    /** Has no manifest for the service loader, and an entry that points out of the directory. */
-    private static Path pluginArchive() throws IOException {
-        Path archive = files.resolve("file-sink.zip");
-        try (var zip = new ZipOutputStream(Files.newOutputStream(archive))) {
-            zip.putNextEntry(new ZipEntry("../lib/sink.jar"));
-            var jar = new ZipOutputStream(zip);
-            for (Class<?> type :
-                    List.of(FileSink.class, FileSink.Appender.class, FileSource.class, FileSource.LineTask.class)) {
-                String name = type.getName().replace('.', '/') + ".class";
-                jar.putNextEntry(new ZipEntry(name));
-                try (InputStream bytes = Objects.requireNonNull(type.getResourceAsStream('/' + name))) {
-                    bytes.transferTo(jar);
-                }
-            }
-            jar.finish();
-        }
-        return archive;
+        return InProcessCommands.address(broker, listener);
     }
 
     private static void followAudit() {
@@ -355,6 +332,32 @@ class ConnectCommandsTest {
             assertThat(Path.of(out + "2")).exists().content().startsWith("d " + PIN);
         });
         root.run("connector delete formed");
+    }
+
+    @Test
+    void sendsTheBacklogOfAPausedSinkToItsNewDestination() throws Exception {
+        Path old = target("moved");
+        Path next = old.resolveSibling("next");
+        root.run("topic create moved");
+        String file = sink("moved", "pin", PIN);
+        root.run("connector create " + file);
+        root.run("connector pause moved");
+        produce("moved", "a", "b");
+
+        root.run(ExitCode.USAGE, "connector create --replace --set commits=maybe " + file);
+        assertThat(root.run("connector create --replace --set file=" + next + ' ' + file))
+                .contains("paused");
+        assertThat(describe("moved").path("tasks")).isEmpty();
+        root.run("connector resume moved");
+
+        eventually(() -> assertThat(next).exists().content().hasLineCount(2));
+        assertThat(old).doesNotExist();
+        assertThat(root.run("cluster changes"))
+                .contains("file: " + old + " -> " + next, "pin was set")
+                .doesNotContain(PIN);
+        assertThat(post("delete-connector", Map.of("workers", "millrace-connect", "name", "moved"))
+                        .statusCode())
+                .isEqualTo(200);
     }
 
     @Test

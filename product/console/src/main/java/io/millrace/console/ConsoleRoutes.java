@@ -21,6 +21,7 @@ import io.millrace.console.records.ProducePage;
 import io.millrace.console.records.RecordsPage;
 import io.millrace.console.schemas.SchemaEdits;
 import io.millrace.console.schemas.SchemasPage;
+import io.millrace.console.topics.DeletedTopicsPage;
 import io.millrace.console.topics.TopicEdits;
 import io.millrace.console.topics.TopicsPage;
 import io.millrace.console.view.ConsoleException;
@@ -62,6 +63,7 @@ final class ConsoleRoutes {
         get("broker-config", (view, request) -> new BrokerConfigPage(view).list(request));
         get("moves", (view, _) -> new MovesPage(view).list());
         get("topics", (view, request) -> new TopicsPage(view).list(request));
+        get("deleted-topics", (view, request) -> new DeletedTopicsPage(view).list(request));
         get("topic-names", (view, request) -> new TopicsPage(view).names(request));
         get("topic", (view, request) -> new TopicsPage(view).describe(request));
         get("topic-config", (view, request) -> new TopicsPage(view).configuration(request));
@@ -98,33 +100,35 @@ final class ConsoleRoutes {
         postLarge("produce", AclOperation.WRITE, (view, request) -> new ProducePage(view).send(request));
         post("send-again", (view, request) -> new ProducePage(view).sendAgain(request));
         post("create-topic", (view, request) -> new TopicEdits(view).create(request));
-        post("add-partitions", (view, request) -> new TopicEdits(view).addPartitions(request));
-        post("configure-topic", (view, request) -> new TopicEdits(view).configure(request));
-        post("purge-topic", (view, request) -> new TopicEdits(view).purge(request));
-        post("delete-topic", (view, request) -> new TopicEdits(view).delete(request));
+        postWithPreview("add-partitions", (view, request) -> new TopicEdits(view).addPartitions(request));
+        postWithPreview("configure-topic", (view, request) -> new TopicEdits(view).configure(request));
+        postWithPreview("purge-topic", (view, request) -> new TopicEdits(view).purge(request));
+        postWithPreview("delete-topic", (view, request) -> new TopicEdits(view).delete(request));
+        post("undelete-topic", (view, request) -> new DeletedTopicsPage(view).restore(request));
         post("check-schema", (view, request) -> new SchemaEdits(view).check(request));
         post("register-schema", (view, request) -> new SchemaEdits(view).register(request));
         post("reset-offsets", (view, request) -> new OffsetReset(view).run(request));
-        post("configure-group", (view, request) -> new GroupsPage(view, history).configure(request));
+        postWithPreview("configure-group", (view, request) -> new GroupsPage(view, history).configure(request));
         post("redrive", (view, request) -> new GroupsPage(view, history).redrive(request));
-        post("delete-offsets", (view, request) -> new GroupsPage(view, history).deleteOffsets(request));
-        post("delete-group", (view, request) -> new GroupsPage(view, history).delete(request));
+        postWithPreview("delete-offsets", (view, request) -> new GroupsPage(view, history).deleteOffsets(request));
+        postWithPreview("delete-group", (view, request) -> new GroupsPage(view, history).delete(request));
         post("validate-connector", (view, request) -> new ConnectorsPage(view).validate(request));
         post("create-connector", (view, request) -> new ConnectorsPage(view).save(request, ConnectorChange.CREATE));
         post("configure-connector", (view, request) -> new ConnectorsPage(view).save(request, ConnectorChange.REPLACE));
         post("pause-connector", (view, request) -> new ConnectorsPage(view).change(request, ConnectorChange.PAUSE));
         post("resume-connector", (view, request) -> new ConnectorsPage(view).change(request, ConnectorChange.RESUME));
         post("restart-connector", (view, request) -> new ConnectorsPage(view).change(request, ConnectorChange.RESTART));
-        post("configure-broker", (view, request) -> new BrokerConfigPage(view).configure(request));
+        postWithPreview("delete-connector", (view, request) -> new ConnectorsPage(view).delete(request));
+        postWithPreview("configure-broker", (view, request) -> new BrokerConfigPage(view).configure(request));
         post("rebalance", (view, request) -> new MovesPage(view).rebalance(request));
         post("drain", (view, request) -> new MovesPage(view).drain(request));
         post("uncordon", (view, request) -> new MovesPage(view).uncordon(request));
         post("set-user", (view, request) -> new UsersPage(view).set(request));
-        post("delete-user", (view, request) -> new UsersPage(view).delete(request));
+        postWithPreview("delete-user", (view, request) -> new UsersPage(view).delete(request));
         post("add-acl", (view, request) -> new AclsPage(view).add(request));
-        post("remove-acl", (view, request) -> new AclsPage(view).remove(request));
-        post("set-quota", (view, request) -> new QuotasPage(view).set(request));
-        post("cancel-moves", (view, _) -> new MovesPage(view).cancel());
+        postWithPreview("remove-acl", (view, request) -> new AclsPage(view).remove(request));
+        postWithPreview("set-quota", (view, request) -> new QuotasPage(view).set(request));
+        post("cancel-moves", (view, request) -> new MovesPage(view).cancel(request));
     }
 
     private void get(String name, Page page) {
@@ -132,10 +136,24 @@ final class ConsoleRoutes {
     }
 
     private void post(String name, Page page) {
+        postWithPreview(name, withoutPreview(page));
+    }
+
+    /** For a page that answers {@link ConsoleRequest#isPreview} with a question, and changes nothing then. */
+    private void postWithPreview(String name, Page page) {
         routes.add(new Route("POST", name, null, page));
     }
 
+    private static Page withoutPreview(Page page) {
+        return (view, request) -> {
+            if (request.isPreview()) {
+                throw new ConsoleException("This request has no preview. Nothing was changed");
+            }
+            return page.answer(view, request);
+        };
+    }
+
     private void postLarge(String name, AclOperation onSomeTopic, Page page) {
-        routes.add(new Route("POST", name, onSomeTopic, page));
+        routes.add(new Route("POST", name, onSomeTopic, withoutPreview(page)));
     }
 }

@@ -12,6 +12,7 @@ import io.millrace.http.HttpRefusalException;
 import io.millrace.http.HttpRoutes;
 import io.millrace.http.PublicUrl;
 import io.millrace.http.RequestGuard;
+import io.millrace.insight.change.InvalidChangeException;
 import io.millrace.network.user.ThrottledException;
 import io.millrace.security.admission.OverBudgetException;
 import io.millrace.security.oidc.OidcClient;
@@ -188,7 +189,7 @@ public final class ConsoleServer implements AutoCloseable {
             case AuthenticationException _, OidcRefusalException _ ->
                 error(401, message).with(Map.of("WWW-Authenticate", "Bearer"));
             case AuthorizationException _ -> error(403, message + " Ask an administrator for an ACL.");
-            case ConsoleException _, ApiException _ -> error(400, message);
+            case ConsoleException _, InvalidChangeException _, ApiException _ -> error(400, message);
             case ThrottledException e -> error(429, message).with(Map.of("Retry-After", Long.toString(e.seconds())));
             case OverBudgetException e -> HttpAnswer.refusal(e);
             case HttpRefusalException e -> error(e.status(), message);

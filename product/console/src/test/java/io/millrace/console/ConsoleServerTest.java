@@ -143,6 +143,28 @@ class ConsoleServerTest {
     }
 
     @Test
+    void lagInTimeCountsFromTheUnreadRecordInsideABatch() throws Exception {
+        console.createTopic("spread", 1);
+        long nowMs = System.currentTimeMillis();
+        try (var producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", broker.bootstrap(), "linger.ms", 60_000),
+                new StringSerializer(),
+                new StringSerializer())) {
+            for (int minutes : List.of(168, 52, 1)) {
+                var _ = producer.send(new ProducerRecord<>("spread", 0, nowMs - minutes * 60_000L, null, "v"));
+            }
+        }
+        String reset = "{'group':'inside','topic':'spread','to':'offset','value':1,'apply':true}";
+        await().atMost(ConsoleClient.PATIENCE).untilAsserted(() -> console.post("reset-offsets", reset));
+
+        await().atMost(ConsoleClient.PATIENCE)
+                .untilAsserted(() -> assertThat(console.json("group?group=inside")
+                                .path("behindMs")
+                                .asLong())
+                        .isBetween(52 * 60_000L, 60 * 60_000L));
+    }
+
+    @Test
     void createsTopicWithSettings() throws Exception {
         String create = "{'name':'kept','configs':'cleanup.policy=compact,delete\\n\\n%s'}";
         assertThat(console.send("create-topic", create.formatted("retention.ms")))

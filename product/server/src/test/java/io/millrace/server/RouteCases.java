@@ -122,7 +122,7 @@ final class RouteCases {
         withoutBody(Port.CONSOLE, "POST .*", "POST /", JSON);
         withoutBody(Port.CONSOLE, "* /api/.*", "GET /api/session?" + "a=b&".repeat(7_000), "");
         for (String page : words("""
-                connectors connector-classes flow
+                connectors connector-classes flow deleted-topics
                 login-options session overview cluster broker-config moves topics topic-names topic topic-config writers clients changes subjects
                 topic-subjects subject schema groups group group-config users acls quotas teams throttled""")) {
             withoutBody(
@@ -133,6 +133,7 @@ final class RouteCases {
         }
         for (String change : words("""
                 pause-connector resume-connector restart-connector validate-connector create-connector configure-connector check-schema register-schema
+                delete-connector undelete-topic
                 send-again create-topic add-partitions configure-topic purge-topic delete-topic reset-offsets configure-group redrive delete-offsets
                 delete-group configure-broker rebalance drain uncordon set-user delete-user add-acl remove-acl set-quota cancel-moves""")) {
             console(change, 256 * KB, UNKNOWN_FIELD);

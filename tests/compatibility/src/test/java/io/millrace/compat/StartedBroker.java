@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,14 @@ public final class StartedBroker implements AutoCloseable {
     /** As {@link #start(String, Map)}, but returns at once, even if the start is going to fail. */
     public static StartedBroker launch(String name, Map<String, String> settings) {
         return launch(Host.LOCAL, name, settings);
+    }
+
+    /** As {@link #launch(String, Map)}, with one listener of a protocol. */
+    public static StartedBroker launchWith(String name, SecurityProtocol protocol, Map<String, String> settings) {
+        var broker = prepared(BrokerProgram.underTest(), Host.LOCAL, ON_DISK, name, settings);
+        broker.listenOn(protocol + "://" + broker.bootstrap());
+        broker.launch();
+        return broker;
     }
 
     /** As {@link #launch(String, Map)}, on another host. */

@@ -5,6 +5,7 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.insight.change.AclText;
+import io.millrace.insight.change.Removals;
 import io.millrace.system.Amounts;
 import java.util.Collection;
 import java.util.List;
@@ -71,9 +72,7 @@ final class AclRemoveCommand extends AdminCommand {
         if (matching.isEmpty()) {
             throw noMatch();
         }
-        var text = new StringJoiner("\n  ").add("This removes:");
-        AclText.sorted(matching).forEach(acl -> text.add(AclText.line(acl)));
-        return text.toString();
+        return Removals.ofAcls(matching);
     }
 
     private static CliException noMatch() {

@@ -1,6 +1,7 @@
 package io.millrace.cli.command;
 
 import io.millrace.client.AdminResponses;
+import io.millrace.insight.change.InvalidChangeException;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.schemas.RegistryUnavailableException;
 import java.security.cert.CertificateExpiredException;
@@ -29,6 +30,7 @@ public final class CommandErrors {
         String message = message(cause);
         return switch (cause) {
             case CliException explained -> explained;
+            case InvalidChangeException e -> failure(ExitCode.USAGE, e, String.valueOf(e.getMessage()));
             case MigrationException e -> failure(exitCode(e.kind()), e, String.valueOf(e.getMessage()));
             case RegistryUnavailableException e -> failure(ExitCode.UNREACHABLE, e, String.valueOf(e.getMessage()));
             case TimeoutException e -> failure(ExitCode.UNREACHABLE, e, timeout(e, message));

@@ -1,6 +1,6 @@
 package io.millrace.cli.config;
 
-import io.millrace.client.ResourceWriter;
+import io.millrace.insight.change.SettingChange;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -18,9 +18,10 @@ final class ConfigResetCommand extends ConfigChange {
 
     @Override
     protected void run(Admin admin) {
-        if (change(admin, ResourceWriter.edits(Map.of(), keys))) {
+        var change = new SettingChange(target.resource(), Map.of(), keys);
+        if (send(admin, change)) {
             keys.forEach(
-                    key -> printResult("Reset " + key + " of " + target.describe() + '.', "key", key, "reset", true));
+                    key -> printResult("Reset " + key + " of " + change.target() + '.', "key", key, "reset", true));
         }
     }
 }

@@ -1,15 +1,10 @@
 package io.millrace.cli.config;
 
-import io.millrace.cli.topic.ConfigEdits;
-import io.millrace.cli.topic.SettingUnits;
-import io.millrace.client.ResourceWriter;
-import io.millrace.metadata.config.keys.BrokerAclKeys;
-import io.millrace.security.acl.Principals;
+import io.millrace.insight.change.SettingChange;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -25,18 +20,13 @@ final class ConfigSetCommand extends ConfigChange {
 
     @Override
     protected void run(Admin admin) {
-        values = SettingUnits.resolve(values);
-        if (!change(admin, ResourceWriter.edits(values, List.of()))) {
-            return;
+        SettingChange change = SettingChange.parse(target.resource(), values, List.of());
+        if (send(admin, change)) {
+            change.set().forEach((key, value) -> {
+                String shown = SettingChange.shown(key, value);
+                printResult(
+                        "Set " + key + " to " + shown + " for " + change.target() + '.', "key", key, "value", shown);
+            });
         }
-        if (target.resource().type() == ConfigResource.Type.TOPIC) {
-            warnOfKeysWithoutEffect(values.keySet());
-        }
-        Principals.parseList(values.getOrDefault(BrokerAclKeys.SUPER_USERS, ""))
-                .forEach(principal -> warnOfUnusedPrincipal(admin, principal.toString()));
-        values.forEach((key, value) -> {
-            String shown = ConfigEdits.shown(key, value);
-            printResult("Set " + key + " to " + shown + " for " + target.describe() + '.', "key", key, "value", shown);
-        });
     }
 }

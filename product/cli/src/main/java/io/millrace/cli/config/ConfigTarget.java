@@ -1,15 +1,14 @@
 package io.millrace.cli.config;
 
-import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
+import io.millrace.cli.report.AdminChangeFacts;
+import io.millrace.insight.change.SettingChange;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -47,30 +46,15 @@ final class ConfigTarget {
 
     /** Returns the entries in force, sorted by key. Without options, they are those of one of the brokers. */
     List<ConfigEntry> entries(Admin admin) {
-        ConfigResource resource = resource();
-        if (resource.type() == ConfigResource.Type.BROKER && resource.isDefault()) {
-            int id = AdminCommand.await(admin.describeCluster().nodes()).stream()
-                    .mapToInt(Node::id)
-                    .min()
-                    .orElseThrow();
-            resource = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id));
-        }
-        Config config = AdminCommand.awaitTopic(
-                resource.name(),
-                admin.describeConfigs(List.of(resource)).values().get(resource));
-        return config.entries().stream()
-                .sorted(Comparator.comparing(ConfigEntry::name))
-                .toList();
+        return new AdminChangeFacts(admin)
+                .describe(resource()).entries().stream()
+                        .sorted(Comparator.comparing(ConfigEntry::name))
+                        .toList();
     }
 
     /** Names the target in a sentence. */
     String describe() {
-        ConfigResource resource = resource();
-        return switch (resource.type()) {
-            case TOPIC -> "topic " + resource.name();
-            case GROUP -> "group " + resource.name();
-            default -> resource.isDefault() ? "all brokers" : "broker " + resource.name();
-        };
+        return SettingChange.target(resource());
     }
 
     /** Says where the value of an entry was set. */

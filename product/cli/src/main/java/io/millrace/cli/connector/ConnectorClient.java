@@ -11,6 +11,8 @@ import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.client.AdminResponses;
 import io.millrace.client.ClusterAdmin;
+import io.millrace.insight.change.InvalidChangeException;
+import io.millrace.insight.change.NewNames;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -103,6 +105,7 @@ public final class ConnectorClient implements AutoCloseable {
         if (existing.isPresent() && !mayReplace) {
             throw CliException.failed("Connector '" + name + "' exists. Add --replace to change its configuration.");
         }
+        InvalidChangeException.requireNone(NewNames.plainRefusal(name).filter(_ -> existing.isEmpty()));
         String group = existing.map(Row::workers).orElseGet(this::onlyActiveGroup);
         change(new ConnectorChange(group, name, mayReplace ? ConnectorChange.REPLACE : ConnectorChange.CREATE, config));
         return awaitStart(name, Set.of(ConnectorVerdict.STARTING), NOT_WORKING);

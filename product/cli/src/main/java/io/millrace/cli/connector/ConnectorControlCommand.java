@@ -6,6 +6,7 @@ import io.millrace.api.connector.ConnectorVerdict;
 import io.millrace.api.connector.SubmittedQuery;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
+import io.millrace.insight.change.Removals;
 import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine.Command;
@@ -158,11 +159,7 @@ abstract class ConnectorControlCommand extends ConnectorSubcommand {
 
         @Override
         void run(ConnectorClient connectors) {
-            if (!isConfirmed(
-                    confirmation,
-                    () -> "This deletes the "
-                            + connectors.require(name).verdict().state() + " connector '" + name
-                            + "' with its configuration.")) {
+            if (!isConfirmed(confirmation, () -> Removals.ofConnector(connectors.require(name)))) {
                 return;
             }
             send(connectors, ConnectorChange.DELETE);

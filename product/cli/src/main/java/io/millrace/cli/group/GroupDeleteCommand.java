@@ -4,10 +4,13 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.output.Table;
+import io.millrace.cli.report.AdminChangeFacts;
 import io.millrace.cli.report.GroupLagReader;
+import io.millrace.insight.change.Removals;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -71,9 +74,7 @@ final class GroupDeleteCommand extends AdminCommand {
                             + "'. 'millrace group describe' shows its topics.");
         }
         if (isConfirmed(
-                confirmation,
-                () -> "This deletes these offsets of group " + group + ":\n\n" + table(offsets)
-                        + GroupMembersNote.of(admin, group))) {
+                confirmation, () -> Removals.ofOffsets(new AdminChangeFacts(admin), group, committed(offsets)))) {
             CoordinatorClient.change(
                     client, admin, group, found.isShare(), writer -> writer.delete(name, offsets.keySet()));
             printResult(
@@ -92,16 +93,14 @@ final class GroupDeleteCommand extends AdminCommand {
     }
 
     private String change(Admin admin) {
-        var offsets = find(admin).offsets();
-        return "This deletes group " + group
-                + (offsets.isEmpty() ? ", which has no offsets." : " with these offsets:\n\n" + table(offsets))
-                + GroupMembersNote.of(admin, group);
+        return Removals.ofGroup(
+                new AdminChangeFacts(admin), group, committed(find(admin).offsets()));
     }
 
-    private static String table(Map<TopicPartition, @Nullable OffsetAndMetadata> offsets) {
-        var table = new Table("TOPIC", "PARTITION", "OFFSET");
+    private static Map<TopicPartition, Long> committed(Map<TopicPartition, @Nullable OffsetAndMetadata> offsets) {
+        Map<TopicPartition, Long> committed = new HashMap<>();
         offsets.forEach((partition, at) ->
-                table.row(partition.topic(), partition.partition(), at == null ? null : at.offset()));
-        return table.text();
+                Optional.ofNullable(at).ifPresent(found -> committed.put(partition, found.offset())));
+        return committed;
     }
 }

@@ -7,8 +7,10 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.record.PointOption;
+import io.millrace.cli.report.AdminChangeFacts;
 import io.millrace.cli.report.GroupLagReader;
 import io.millrace.cli.report.LogOffsets;
+import io.millrace.insight.change.Removals;
 import io.millrace.insight.lag.LeaderLogs.Range;
 import io.millrace.insight.lag.OffsetWriter;
 import io.millrace.insight.lag.StartPoint;
@@ -109,7 +111,7 @@ final class GroupResetCommand extends AdminCommand {
             offsets.keySet().retainAll(metadata.keySet());
         }
         if (confirmation.isDryRun()) {
-            Optional.of(GroupMembersNote.of(admin, group).strip())
+            Optional.of(Removals.membersNote(new AdminChangeFacts(admin), group).strip())
                     .filter(note -> !note.isEmpty())
                     .ifPresent(this::warn);
         } else if (!offsets.isEmpty()) {

@@ -5,7 +5,7 @@ import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
-import io.millrace.cli.topic.SettingUnits;
+import io.millrace.insight.change.SettingUnits;
 import io.millrace.migration.backup.RestoreRun;
 import io.millrace.migration.restore.ListedPoint;
 import io.millrace.migration.restore.PointOptions;

@@ -2,12 +2,13 @@ package io.millrace.cli.quota;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
+import io.millrace.insight.change.InvalidChangeException;
+import io.millrace.insight.change.NewNames;
+import io.millrace.insight.change.QuotaValues;
 import io.millrace.metadata.access.QuotaKey;
 import io.millrace.metadata.team.TeamLimits;
-import io.millrace.security.acl.InvisibleCharacters;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
@@ -49,39 +50,34 @@ final class QuotaSetCommand extends AdminCommand {
     @Option(
             names = "--produce",
             paramLabel = "BYTES",
-            converter = ByteRateConverter.class,
             description = "Bytes that they may produce in a second, such as 500K or 10M.")
     @Nullable
-    Double produce;
+    String produce;
 
-    @Option(
-            names = "--consume",
-            paramLabel = "BYTES",
-            converter = ByteRateConverter.class,
-            description = "Bytes that they may fetch in a second.")
+    @Option(names = "--consume", paramLabel = "BYTES", description = "Bytes that they may fetch in a second.")
     @Nullable
-    Double consume;
+    String consume;
 
     @Option(
             names = "--request-percent",
             paramLabel = "PERCENT",
             description = "Time of the broker's network threads for their requests; 100 is one thread.")
     @Nullable
-    Double requestPercent;
+    String requestPercent;
 
     @Option(
             names = "--partition-changes",
             paramLabel = "N",
             description = "Partitions that they may create and delete in a second.")
     @Nullable
-    Double partitionChanges;
+    String partitionChanges;
 
     @Option(
             names = "--connections",
             paramLabel = "N",
             description = "New connections in a second; only for --ip and --default-ip.")
     @Nullable
-    Double connections;
+    String connections;
 
     @Parameters(
             arity = "0..*",
@@ -113,13 +109,10 @@ final class QuotaSetCommand extends AdminCommand {
             throw CliException.usage(
                     "Which limit? Give --produce, --consume, --request-percent, --partition-changes or --connections.");
         }
-        InvisibleCharacters.problem(entity.entries().values().stream().flatMap(Stream::ofNullable))
+        InvalidChangeException.requireNone(NewNames.quotaRefusal(entity.entries())
                 .filter(_ -> !await(admin.describeClientQuotas(ClientQuotaFilter.all())
                                 .entities())
-                        .containsKey(entity))
-                .ifPresent(reason -> {
-                    throw CliException.usage(reason);
-                });
+                        .containsKey(entity)));
         alter(admin, entity, changes);
         printResult(
                 "Set the quotas of " + QuotaTarget.describe(entity) + ".",
@@ -144,12 +137,9 @@ final class QuotaSetCommand extends AdminCommand {
         }
     }
 
-    private static void add(List<Op> changes, QuotaKey key, @Nullable Double value) {
+    private static void add(List<Op> changes, QuotaKey key, @Nullable String value) {
         if (value != null) {
-            key.valueError(value).ifPresent(error -> {
-                throw CliException.usage(error);
-            });
-            changes.add(new Op(key.key(), value));
+            changes.add(new Op(key.key(), QuotaValues.parse(key, value)));
         }
     }
 }

@@ -7,6 +7,8 @@ import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.RegistryErrorException;
 import io.millrace.formats.registry.SchemaSource;
 import io.millrace.formats.registry.VersionedSchema;
+import io.millrace.insight.change.InvalidChangeException;
+import io.millrace.insight.change.NewNames;
 import io.millrace.system.UntrustedText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -64,6 +66,10 @@ final class SchemaRegisterCommand extends RegistryCommand {
                     && warning(existing.get().source(), registry).isPresent() == warning.isPresent()) {
                 report(existing.get(), false);
                 return ExitCode.DONE;
+            }
+            Optional<String> badName = NewNames.plainRefusal(subject);
+            if (badName.isPresent() && !registry.subjects(subject, false).contains(subject)) {
+                throw new InvalidChangeException(badName.get());
             }
             refuseAmbiguous(file, registry.ambiguity(source));
             int id = registry.register(subject, source, normalize);

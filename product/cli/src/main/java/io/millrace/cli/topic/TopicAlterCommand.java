@@ -5,12 +5,12 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.quota.PrefixLimits;
-import io.millrace.cli.report.AdminFacts;
-import io.millrace.client.ResourceWriter;
+import io.millrace.cli.report.AdminChangeFacts;
+import io.millrace.insight.change.SettingChange;
+import io.millrace.insight.change.TopicHarm;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.StringJoiner;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
@@ -73,9 +73,10 @@ final class TopicAlterCommand extends AdminCommand {
 
     @Override
     protected void run(Admin admin) {
-        ConfigEdits changes = configChanges();
+        SettingChange changes =
+                SettingChange.parse(new ConfigResource(ConfigResource.Type.TOPIC, topic), configs, resets);
         if (replicationFactor != null) {
-            if (partitions != null || !changes.operations().isEmpty()) {
+            if (partitions != null || !changes.isEmpty()) {
                 throw CliException.usage(
                         "--replication-factor cannot be combined with other changes. Run the command twice.");
             }
@@ -85,7 +86,7 @@ final class TopicAlterCommand extends AdminCommand {
         if (throttleMib != null) {
             throw CliException.usage("--throttle needs --replication-factor.");
         }
-        if (partitions == null && changes.operations().isEmpty()) {
+        if (partitions == null && changes.isEmpty()) {
             throw CliException.usage(
                     "Nothing to change. Use --partitions N, --replication-factor N, --config KEY=VALUE or --reset KEY.");
         }
@@ -97,11 +98,11 @@ final class TopicAlterCommand extends AdminCommand {
             return;
         }
         send(admin, changes, false);
-        warnOfKeysWithoutEffect(configs.keySet());
+        changes.warnings(new AdminChangeFacts(admin)).forEach(this::warn);
         printResult("Altered topic " + topic + ".", "topic", topic, "altered", true);
     }
 
-    private void send(Admin admin, ConfigEdits changes, boolean onlyValidates) {
+    private void send(Admin admin, SettingChange changes, boolean onlyValidates) {
         if (partitions != null) {
             var increase = Map.of(topic, NewPartitions.increaseTo(partitions));
             awaitTopic(
@@ -109,8 +110,8 @@ final class TopicAlterCommand extends AdminCommand {
                     admin.createPartitions(increase, new CreatePartitionsOptions().validateOnly(onlyValidates))
                             .all());
         }
-        if (!changes.operations().isEmpty()) {
-            changes.send(admin, onlyValidates);
+        if (!changes.isEmpty()) {
+            ConfigEdits.send(admin, changes, onlyValidates);
         }
     }
 
@@ -147,20 +148,13 @@ final class TopicAlterCommand extends AdminCommand {
         }
     }
 
-    private String change(Admin admin, ConfigEdits changes) {
-        int present = describeTopic(admin, topic).partitions().size();
-        var text = new StringJoiner("\n  ").add("This changes topic " + topic + ':');
-        if (partitions != null) {
-            text.add("partitions: " + present + " -> " + partitions
-                    + ". Keys get other partitions, and the number cannot be lowered again.");
-        }
-        changes.describe(AdminFacts.topicConfig(admin, topic)).forEach(text::add);
-        return text.toString();
-    }
-
-    private ConfigEdits configChanges() {
-        return new ConfigEdits(
-                new ConfigResource(ConfigResource.Type.TOPIC, topic),
-                ResourceWriter.edits(SettingUnits.resolve(configs), resets));
+    private String change(Admin admin, SettingChange changes) {
+        var facts = new AdminChangeFacts(admin);
+        return partitions == null
+                ? changes.describe(facts)
+                : changes.describe(
+                        facts,
+                        TopicHarm.morePartitions(
+                                describeTopic(admin, topic).partitions().size(), partitions));
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.cli.topic;
 
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.insight.change.SettingUnits;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -5,6 +5,8 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.report.AdminChangeFacts;
+import io.millrace.insight.change.TopicHarm;
 import io.millrace.system.Amounts;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,11 +89,11 @@ final class TopicDeleteCommand extends AdminCommand {
 
     private String change(Admin admin, DeletedTopicsClient deleted) {
         Set<String> existing = allTopicNames(admin);
-        var use = new TopicUse(admin);
+        var changes = new TopicHarm(new AdminChangeFacts(admin));
         var text = new StringJoiner("\n");
         for (String topic : topics) {
             if (existing.contains(topic)) {
-                text.add("This deletes topic " + topic + use.place() + (now ? " for good." : ".") + use.warning(topic));
+                text.add(changes.deletion(topic, now));
             } else if (ifExists) {
                 text.add("Topic " + topic + " does not exist.");
             } else {

@@ -5,10 +5,10 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.record.PointOption;
-import io.millrace.cli.report.AdminFacts;
+import io.millrace.cli.report.AdminChangeFacts;
 import io.millrace.cli.report.LogOffsets;
+import io.millrace.insight.change.TopicHarm;
 import io.millrace.insight.lag.StartPoint;
-import io.millrace.metadata.InternalTopics;
 import io.millrace.protocol.operation.OperationType;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,6 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -65,24 +64,22 @@ final class TopicPurgeCommand extends AdminCommand {
                 client,
                 this::warn);
 
-        // Transaction markers and gaps from compaction have offsets too, so there can be fewer records.
         long offsets = partitions.stream()
                 .mapToLong(each -> Math.max(0, firstKept.getOrDefault(each, 0L) - starts.getOrDefault(each, 0L)))
                 .sum();
-        String amount = offsets + (offsets == 1 ? " offset" : " offsets") + " of topic " + topic;
-        if (!isConfirmed(confirmation, () -> change(admin, amount))) {
+        if (!isConfirmed(confirmation, () -> change(admin, offsets))) {
             return;
         }
         deleteRecords(admin, firstKept);
-        printResult("Purged " + amount + '.', "topic", topic, "deletedRecords", offsets);
+        printResult("Purged " + TopicHarm.offsetsOf(topic, offsets) + '.', "topic", topic, "deletedRecords", offsets);
     }
 
-    private String change(Admin admin, String amount) {
-        if (isOnlyCompacted(admin)) {
-            throw CliException.failed(onlyCompacted());
+    private String change(Admin admin, long offsets) {
+        var changes = new TopicHarm(new AdminChangeFacts(admin));
+        if (changes.isOnlyCompacted(topic)) {
+            throw CliException.failed(TopicHarm.purgeRefusal(topic));
         }
-        var use = new TopicUse(admin);
-        return "This deletes " + amount + use.place() + " for good." + use.warning(topic);
+        return changes.purge(topic, offsets);
     }
 
     private boolean isCopied(Admin admin) {
@@ -103,23 +100,7 @@ final class TopicPurgeCommand extends AdminCommand {
                         "Cannot purge topic " + topic + ", because this cluster is a standby. Purge it on the primary.",
                         e);
             }
-            throw CliException.failed(onlyCompacted(), e);
+            throw CliException.failed(TopicHarm.purgeRefusal(topic), e);
         }
-    }
-
-    private String onlyCompacted() {
-        if (InternalTopics.isOfBrokersOrWorkers(topic)) {
-            return "Cannot purge topic " + topic + ", because it holds the state of the cluster.";
-        }
-        return "Cannot purge topic " + topic
-                + ", because its cleanup.policy lacks 'delete'. A purge would also delete"
-                + " the current values of keys. To allow that, run 'millrace config set cleanup.policy=compact,delete"
-                + " retention.ms=-1 retention.bytes=-1 --topic " + topic + "'.";
-    }
-
-    /** False without the permission to read the configuration. */
-    private boolean isOnlyCompacted(Admin admin) {
-        return TopicConfig.CLEANUP_POLICY_COMPACT.equals(
-                AdminFacts.topicConfig(admin, topic).get(TopicConfig.CLEANUP_POLICY_CONFIG));
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.cli.topic;
 import io.millrace.api.report.DeletedTopicRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
+import io.millrace.insight.change.TopicHarm;
 import io.millrace.system.Amounts;
 import java.util.List;
 import java.util.Optional;
@@ -81,9 +82,7 @@ final class TopicUndeleteCommand extends AdminCommand {
             warn("Earlier topics of that name can be restored too. List them with: millrace topic deleted " + topic);
         }
         if (!name.equals(topic)) {
-            warn("Share groups do not know the topic under its new name. One that reads " + name
-                    + " starts at its share.auto.offset.reset, and can get accepted jobs again."
-                    + " Choose its start with: millrace group reset GROUP --topic " + name);
+            warn(TopicHarm.restoredAs(name));
         }
         warnOfPartitionsWithoutLeader(admin, name);
     }

@@ -4,15 +4,15 @@ import io.millrace.api.admin.UserGroupsReport;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.client.SuperUsers;
+import io.millrace.insight.change.InvalidChangeException;
+import io.millrace.insight.change.NewNames;
 import io.millrace.security.acl.InvisibleCharacters;
 import io.millrace.security.sasl.Passwords;
 import io.millrace.system.UntrustedText;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -81,13 +81,8 @@ final class UserCreateCommand extends AdminCommand {
         if (exists && !replace) {
             throw CliException.failed("User '" + name + "' exists already. Change the password with --replace.");
         }
-        if (!exists && !StandardCharsets.US_ASCII.newEncoder().canEncode(name)) {
-            throw CliException.usage("Invalid user name '" + name + "': SCRAM supports only ASCII characters.");
-        }
-        InvisibleCharacters.problem(Stream.concat(exists ? Stream.empty() : Stream.of(name), groups.stream()))
-                .ifPresent(reason -> {
-                    throw CliException.usage(reason);
-                });
+        InvalidChangeException.requireNone(
+                NewNames.userRefusal(name).filter(_ -> !exists).or(() -> InvisibleCharacters.problem(groups.stream())));
         Optional<UserFile> file = Optional.ofNullable(clientFile).map(path -> new UserFile(path, name, client));
         file.ifPresent(UserFile::check);
         String password = randomPassword ? Passwords.random() : PasswordInput.read(name, passwordFile);

@@ -4,6 +4,7 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.insight.change.Removals;
 import java.util.Collection;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
@@ -51,8 +52,7 @@ final class UserDeleteCommand extends AdminCommand {
         if (!force) {
             requireOtherUser(name, users);
         }
-        if (isConfirmed(
-                confirmation, () -> "This deletes user " + name + " with its password, and closes its connections.")) {
+        if (isConfirmed(confirmation, () -> Removals.ofUser(name))) {
             PasswordRequests.delete(admin, name);
             printResult("Deleted user " + name + ".", "user", name, "deleted", true);
         }

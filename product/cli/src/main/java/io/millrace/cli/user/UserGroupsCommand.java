@@ -6,6 +6,8 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
+import io.millrace.insight.change.InvalidChangeException;
+import io.millrace.insight.change.NewNames;
 import io.millrace.protocol.operation.OperationClient;
 import io.millrace.security.acl.InvisibleCharacters;
 import java.util.ArrayList;
@@ -13,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -67,10 +68,9 @@ final class UserGroupsCommand extends AdminCommand {
     }
 
     private void change(OperationClient operations, String user) {
-        InvisibleCharacters.problem(add.stream().flatMap(group -> Stream.of(user, group)))
-                .ifPresent(reason -> {
-                    throw CliException.usage(reason);
-                });
+        InvalidChangeException.requireNone(NewNames.memberRefusal(user)
+                .filter(_ -> !add.isEmpty())
+                .or(() -> InvisibleCharacters.problem(add.stream())));
         List<String> present =
                 remove.isEmpty() ? List.of() : UserGroupsReport.of(operations).groupsOf(user);
         for (String group : remove) {

@@ -4,21 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.command.CliException;
+import io.millrace.insight.change.InvalidChangeException;
+import io.millrace.insight.change.QuotaValues;
+import io.millrace.metadata.access.QuotaKey;
 import java.util.Map;
+import java.util.function.Function;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.junit.jupiter.api.Test;
-import picocli.CommandLine.TypeConversionException;
 
 class QuotaOptionsTest {
     @Test
     void readsByteRates() {
-        ByteRateConverter rate = new ByteRateConverter();
-        assertThat(rate.convert("1500")).isEqualTo(1500);
-        assertThat(rate.convert("500k")).isEqualTo(500 * 1024);
-        assertThat(rate.convert("10M")).isEqualTo(10 << 20);
-        assertThat(rate.convert("1G")).isEqualTo(1 << 30);
-        assertThatThrownBy(() -> rate.convert("10MB/s")).isInstanceOf(TypeConversionException.class);
-        assertThatThrownBy(() -> rate.convert("-1")).isInstanceOf(TypeConversionException.class);
+        Function<String, Double> rate = text -> QuotaValues.parse(QuotaKey.PRODUCER_BYTE_RATE, text);
+        assertThat(rate.apply("1500")).isEqualTo(1500);
+        assertThat(rate.apply("500k")).isEqualTo(500 * 1024);
+        assertThat(rate.apply("10M")).isEqualTo(10 << 20);
+        assertThat(rate.apply("1G")).isEqualTo(1 << 30);
+        assertThatThrownBy(() -> rate.apply("10MB/s")).isInstanceOf(InvalidChangeException.class);
+        assertThatThrownBy(() -> rate.apply("-1")).isInstanceOf(InvalidChangeException.class);
     }
 
     @Test

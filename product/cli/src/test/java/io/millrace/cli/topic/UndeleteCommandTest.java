@@ -5,7 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.migration.LocalCluster;
+import io.millrace.cli.report.AdminChangeFacts;
 import io.millrace.client.ClusterAdmin;
+import io.millrace.insight.change.TopicHarm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -324,10 +326,10 @@ class UndeleteCommandTest {
             await().pollInSameThread()
                     .until(() -> !consumer.poll(Duration.ofMillis(50)).isEmpty());
 
-            TopicUse use = new TopicUse(admin);
+            var changes = new TopicHarm(new AdminChangeFacts(admin));
 
-            assertThat(use.warning("unused")).isEmpty();
-            assertThat(use.warning("used")).contains("members.", "wrote to it");
+            assertThat(changes.deletion("unused", false)).isEqualTo("This deletes topic unused.");
+            assertThat(changes.deletion("used", false)).contains("members.", "wrote to it");
         }
     }
 }

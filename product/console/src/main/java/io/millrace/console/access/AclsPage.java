@@ -1,10 +1,12 @@
 package io.millrace.console.access;
 
 import io.millrace.api.admin.UserGroupsReport;
+import io.millrace.console.view.Basis;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
+import io.millrace.insight.change.Removals;
 import io.millrace.security.acl.AclPatterns;
 import io.millrace.security.acl.Principals;
 import io.millrace.security.acl.SubjectAcls;
@@ -12,6 +14,7 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -31,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 /** Lists, adds and removes ACLs. */
 public record AclsPage(ConsoleView view) {
     private static final short VERSION = 3;
+
+    /** An ACL cannot change, but only be removed. */
+    private static final Basis BASIS = Basis.of("The ACL");
 
     public JsonObject list(ConsoleRequest request) {
         Function<String, @Nullable String> warnings = warnings();
@@ -68,6 +74,7 @@ public record AclsPage(ConsoleView view) {
                                         acl.pattern().resourceType(),
                                         acl.pattern().name())
                                 .orElse(null))
+                .put(BASIS)
                 .put("pattern", acl.pattern().patternType());
     }
 
@@ -77,13 +84,24 @@ public record AclsPage(ConsoleView view) {
                 .results()
                 .getFirst();
         ConsoleException.requireNoError(result.errorCode(), result.errorMessage());
-        return new JsonObject().put("warning", warnings().apply(request.text("principal")));
+        return new JsonObject()
+                .put(
+                        "warnings",
+                        Stream.ofNullable(warnings().apply(request.text("principal")))
+                                .toList());
     }
 
     public JsonObject remove(ConsoleRequest request) throws ConsoleException, IOException {
-        var delete = new DeleteAclsRequestData()
-                .setFilters(List.of(
-                        DeleteAclsRequest.deleteAclsFilter(binding(request).toFilter())));
+        view.requireOnCluster(AclOperation.ALTER);
+        AclBinding acl = binding(request);
+        if (request.find(Basis.FIELD).isPresent()) {
+            (view.acls().contains(acl) ? BASIS : Basis.absent(BASIS.subject())).requireUnchanged(request);
+        }
+        if (request.isPreview()) {
+            return JsonObject.question(Removals.ofAcls(List.of(acl)));
+        }
+        var delete =
+                new DeleteAclsRequestData().setFilters(List.of(DeleteAclsRequest.deleteAclsFilter(acl.toFilter())));
         var result = view.send(VERSION, delete, new DeleteAclsResponseData())
                 .filterResults()
                 .getFirst();

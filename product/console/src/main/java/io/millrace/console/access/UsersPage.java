@@ -1,10 +1,12 @@
 package io.millrace.console.access;
 
+import io.millrace.console.view.Basis;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
-import io.millrace.security.acl.InvisibleCharacters;
+import io.millrace.insight.change.NewNames;
+import io.millrace.insight.change.Removals;
 import io.millrace.security.sasl.Passwords;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -30,6 +32,7 @@ public record UsersPage(ConsoleView view) {
                                         .map(ScramMechanism::mechanismName)
                                         .toList())
                         .put("groups", account.groups())
+                        .put(basis(account))
                         .put("unrestricted", account.unrestricted()))
                 .toList());
     }
@@ -37,11 +40,12 @@ public record UsersPage(ConsoleView view) {
     public JsonObject set(ConsoleRequest request) throws ConsoleException, IOException {
         view.requireOnCluster(AclOperation.ALTER);
         String name = request.text("name");
+        requireUnchanged(request, name);
         if (request.flag("create") && !mechanisms(name).isEmpty()) {
             throw new ConsoleException("User " + name + " exists already. Choose another name, or change the password");
         }
         ConsoleException.requireNone(
-                InvisibleCharacters.problem(name).filter(_ -> mechanisms(name).isEmpty()));
+                NewNames.userRefusal(name).filter(_ -> mechanisms(name).isEmpty()));
         for (ScramMechanism mechanism : List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512)) {
             alter(new AlterUserScramCredentialsRequestData()
                     .setUpsertions(List.of(
@@ -70,12 +74,29 @@ public record UsersPage(ConsoleView view) {
         if (name.equals(view.user())) {
             throw new ConsoleException("You are logged in as " + name + ". Log in as another user to delete this one");
         }
+        requireUnchanged(request, name);
+        if (request.isPreview()) {
+            return JsonObject.question(Removals.ofUser(name));
+        }
         for (ScramMechanism mechanism : mechanisms(name)) {
             alter(new AlterUserScramCredentialsRequestData()
                     .setDeletions(
                             List.of(new ScramCredentialDeletion().setName(name).setMechanism(mechanism.type()))));
         }
         return new JsonObject();
+    }
+
+    private static Basis basis(ConsoleView.Account account) {
+        return Basis.of("The password of user " + account.name(), account.passwordVersion());
+    }
+
+    private void requireUnchanged(ConsoleRequest request, String user) throws ConsoleException {
+        view.accounts().stream()
+                .filter(account -> account.name().equals(user))
+                .map(UsersPage::basis)
+                .findFirst()
+                .orElse(Basis.absent("User " + user))
+                .requireUnchanged(request);
     }
 
     private List<ScramMechanism> mechanisms(String user) {

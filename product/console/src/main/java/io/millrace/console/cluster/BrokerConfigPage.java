@@ -1,11 +1,12 @@
 package io.millrace.console.cluster;
 
-import io.millrace.console.view.ConfigEdit;
+import io.millrace.console.view.Basis;
 import io.millrace.console.view.ConfigListing;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
+import io.millrace.console.view.SettingForm;
 import java.io.IOException;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
@@ -16,7 +17,11 @@ public record BrokerConfigPage(ConsoleView view) {
         view.requireOnCluster(AclOperation.DESCRIBE_CONFIGS);
         int broker = running(request);
         return new ConfigListing(view, broker)
-                .json(new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker)));
+                .json(new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker)), basis(broker));
+    }
+
+    private static Basis basis(int broker) {
+        return Basis.of("Broker " + broker, broker);
     }
 
     /** Sets the dynamic value of one key for the broker or, with {@code all}, for all brokers. Removes it if the request has no value. */
@@ -25,8 +30,7 @@ public record BrokerConfigPage(ConsoleView view) {
         int broker = running(request);
         var resource =
                 new ConfigResource(ConfigResource.Type.BROKER, request.flag("all") ? "" : Integer.toString(broker));
-        new ConfigEdit(resource, request.text("key"), request.find("value")).apply(view, broker);
-        return new JsonObject().put("broker", broker);
+        return new SettingForm(view, broker, resource, basis(broker)).submit(request);
     }
 
     private int running(ConsoleRequest request) throws ConsoleException {

@@ -2,6 +2,7 @@ package io.millrace.console.cluster;
 
 import io.millrace.api.report.ActivityQuery;
 import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
 import io.millrace.api.report.ActivityRows.BrokerRow;
 import io.millrace.api.report.ActivityRows.DiskRow;
 import io.millrace.api.report.ActivityRows.TrafficRow;
@@ -29,8 +30,7 @@ public record ClusterPage(ConsoleView view) {
     private static final int RACK_TOPICS_MAX = 20;
 
     /** Counters since startup: the page computes rates from two answers. */
-    private JsonObject traffic() throws IOException {
-        var report = view.report(Subject.TRAFFIC, "", TrafficRow.class);
+    private static JsonObject traffic(ActivityReport<TrafficRow> report) {
         return new JsonObject()
                 .put("nowMs", System.currentTimeMillis())
                 .put("bucketMicros", RequestStats.BUCKET_MICROS)
@@ -53,16 +53,22 @@ public record ClusterPage(ConsoleView view) {
         List<TopicImage> external =
                 topics.stream().filter(topic -> !ConsoleView.isInternal(topic)).toList();
         boolean seesCluster = view.allowsOnCluster(AclOperation.DESCRIBE);
+        ActivityReport<TrafficRow> traffic = seesCluster ? view.report(Subject.TRAFFIC, "", TrafficRow.class) : null;
+        List<Integer> silent = traffic == null ? view.silentBrokers() : traffic.missingBrokers();
         JsonObject page = new JsonObject()
                 .put("clusterId", view.clusterId())
                 .put("broker", view.brokerId())
                 .put("brokers", view.brokers().size())
-                .put("running", view.runningBrokers().size())
+                .put(
+                        "running",
+                        view.runningBrokers().stream()
+                                .filter(id -> !silent.contains(id))
+                                .count())
                 .put("topics", external.size())
                 .put("partitions", partitions(external))
                 .put("internalPartitions", partitions(topics) - partitions(external))
                 .put("history", seesCluster && request.flag("history") ? history() : List.of())
-                .put("traffic", seesCluster ? traffic() : null);
+                .put("traffic", traffic == null ? null : traffic(traffic));
         return request.flag("brief") ? page : ProblemNote.addTo(page, "problems", this::check);
     }
 
@@ -134,8 +140,10 @@ public record ClusterPage(ConsoleView view) {
     private JsonObject json(BrokerRegistration broker, Load load, boolean isController, @Nullable BrokerRow process) {
         return new JsonObject()
                 .put("id", broker.id())
-                .put("running", !broker.fenced())
-                .put("controller", isController)
+                .put("running", !broker.fenced() && process != null)
+                .put("fenced", broker.fenced())
+                .put("controller", isController && process != null)
+                .put(MovesPage.basis(view, broker))
                 .put("cordoned", view.isCordoned(broker))
                 .put("maintenance", view.isInMaintenance(broker))
                 .put("rack", broker.rack())

@@ -5,6 +5,7 @@ import io.millrace.api.admin.DescribeMovesCall;
 import io.millrace.api.admin.MoveCall;
 import io.millrace.api.report.ActivityQuery.Subject;
 import io.millrace.api.report.ActivityRows.BalanceRow;
+import io.millrace.console.view.Basis;
 import io.millrace.console.view.ConfigEdit;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
@@ -73,7 +74,8 @@ public record MovesPage(ConsoleView view) {
     }
 
     private JsonObject progress() {
-        List<Progress> plans = List.copyOf(plans().values());
+        Map<Integer, Progress> byBroker = plans();
+        List<Progress> plans = List.copyOf(byBroker.values());
         List<Progress> running = plans.stream().filter(Progress::isRunning).toList();
         Progress last = plans.isEmpty() ? Progress.NONE : plans.getLast();
         String failure = last.state() == State.ENDED && last.remaining() > 0
@@ -83,12 +85,36 @@ public record MovesPage(ConsoleView view) {
         return new JsonObject()
                 .put("planned", running.stream().mapToInt(Progress::total).sum())
                 .put("done", running.stream().mapToInt(Progress::done).sum())
+                .put(basis(byBroker))
                 .put("failure", failure);
+    }
+
+    /** A form that cancels one plan must not cancel the next one. */
+    private static Basis basis(Map<Integer, Progress> plans) {
+        Map<Integer, Integer> running = new TreeMap<>();
+        plans.forEach((broker, plan) -> {
+            if (plan.isRunning()) {
+                running.put(broker, plan.total());
+            }
+        });
+        return Basis.of("The plan of moves", running);
+    }
+
+    static Basis basis(ConsoleView view, BrokerRegistration broker) {
+        return Basis.of("The cordon of broker " + broker.id(), view.cordonedLogDirs(broker.id()));
+    }
+
+    /** Sizes and traffic change all the time, so a previewed plan is based only on the brokers that can take replicas. */
+    private Basis requireSameBrokers(ConsoleRequest request) throws ConsoleException {
+        Basis basis = Basis.of("The set of brokers that take replicas", brokers());
+        basis.requireUnchanged(request);
+        return basis;
     }
 
     public JsonObject rebalance(ConsoleRequest request) throws ConsoleException, IOException {
         view.requireOnCluster(AclOperation.ALTER);
 
+        Basis basis = requireSameBrokers(request);
         Map<ReplicaMove, String> reasons = new LinkedHashMap<>();
         List<String> remaining = new ArrayList<>();
         for (BalanceRow row : view.report(Subject.BALANCE, "", BalanceRow.class).rows()) {
@@ -103,6 +129,7 @@ public record MovesPage(ConsoleView view) {
         }
         long elections = reasons.keySet().stream().filter(MovesPage::isElection).count();
         return run(request, MovePlan.REBALANCE, List.copyOf(reasons.keySet()), reasons::get)
+                .put(basis)
                 .put("elections", elections)
                 .put("remaining", remaining);
     }
@@ -113,6 +140,7 @@ public record MovesPage(ConsoleView view) {
 
     public JsonObject drain(ConsoleRequest request) throws ConsoleException, IOException {
         view.requireOnCluster(AclOperation.ALTER);
+        Basis basis = requireSameBrokers(request);
         BrokerRegistration broker = broker(request);
         if (brokers().stream().noneMatch(other -> other.acceptsReplicas() && other.brokerId() != broker.id())) {
             throw new ConsoleException(
@@ -132,7 +160,7 @@ public record MovesPage(ConsoleView view) {
                         .size()
                 - moves.size();
         try {
-            return run(request, broker.id(), moves, _ -> "drain").put("staying", staying);
+            return run(request, broker.id(), moves, _ -> "drain").put(basis).put("staying", staying);
         } catch (ApiException refusal) {
             if (cordons) {
                 cordon(broker, Optional.of(cordonedBefore).filter(directories -> !directories.isEmpty()));
@@ -142,13 +170,19 @@ public record MovesPage(ConsoleView view) {
     }
 
     public JsonObject uncordon(ConsoleRequest request) throws ConsoleException, IOException {
-        cordon(broker(request), Optional.empty());
+        BrokerRegistration broker = broker(request);
+        if (request.find(Basis.FIELD).isPresent()) {
+            basis(view, broker).requireUnchanged(request);
+        }
+        cordon(broker, Optional.empty());
         return new JsonObject();
     }
 
-    public JsonObject cancel() throws ConsoleException, IOException {
+    public JsonObject cancel(ConsoleRequest request) throws ConsoleException, IOException {
         view.requireOnCluster(AclOperation.ALTER);
-        plans().forEach((broker, plan) -> {
+        Map<Integer, Progress> plans = plans();
+        basis(plans).requireUnchanged(request);
+        plans.forEach((broker, plan) -> {
             if (plan.isRunning()) {
                 view.operations().call(CancelMovesCall.TYPE, new CancelMovesCall.Request(broker));
             }

@@ -2,8 +2,10 @@ package io.millrace.console.gateway;
 
 import io.millrace.api.report.ActivityQuery.Subject;
 import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.ActivityRows.TrafficRow;
 import io.millrace.api.report.ReportCall;
 import io.millrace.broker.api.Await;
+import io.millrace.broker.operation.OperationContext;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
@@ -33,11 +35,13 @@ import io.millrace.security.admission.Requester;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -296,6 +300,19 @@ public final class UserGateway implements ConsoleView {
     }
 
     @Override
+    public Optional<TopicImage> findTopic(String name) {
+        return image().topic(name).filter(_ -> seesTopic(name));
+    }
+
+    /** Asks as the broker: every user sees how many brokers run. */
+    @Override
+    public List<Integer> silentBrokers() {
+        var asBroker =
+                new OperationContext(sources.broker().operations(), ClientAccess.UNRESTRICTED, false, _ -> false);
+        return ReportCall.read(asBroker, Subject.TRAFFIC, "", TrafficRow.class).missingBrokers();
+    }
+
+    @Override
     public TopicImage topic(String name, AclOperation operation) throws ConsoleException {
         require(operation, ResourceType.TOPIC, name);
         return image().topic(name).orElseThrow(() -> new ConsoleException("There is no topic " + name));
@@ -319,7 +336,10 @@ public final class UserGateway implements ConsoleView {
                                 authorizer.isUnrestricted(new KafkaPrincipal(KafkaPrincipal.USER_TYPE, each.getKey())),
                                 image().access().groups().ofUser(each.getKey()).stream()
                                         .sorted()
-                                        .toList()))
+                                        .toList(),
+                                each.getValue().values().stream()
+                                        .mapToInt(credential -> Arrays.hashCode(credential.salt()))
+                                        .sum()))
                         .toList();
     }
 

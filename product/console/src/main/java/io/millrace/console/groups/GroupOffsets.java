@@ -1,5 +1,6 @@
 package io.millrace.console.groups;
 
+import io.millrace.console.view.Basis;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.ConsoleView.Groups;
 import io.millrace.console.view.JsonObject;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /** Sums up the lag of groups. */
@@ -44,5 +46,22 @@ public record GroupOffsets(ConsoleView view) {
                 .put("behindMs", total.behindMs())
                 .put("uncommitted", total.leftOut())
                 .put("incomplete", total.unknown() > 0);
+    }
+
+    /** The offsets are no part of it, because they change until the consumers have been stopped. */
+    static Basis basis(Groups found, String id) {
+        return found.listed().stream()
+                .filter(group -> group.id().equals(id))
+                .findFirst()
+                .map(group -> Basis.of("Group " + id, group.isShare()))
+                .orElse(Basis.absent("Group " + id));
+    }
+
+    /** The partitions in which a group has an offset. */
+    static Map<TopicPartition, Long> committed(Groups found, String id) {
+        return found.positions().getOrDefault(id, Map.of()).entrySet().stream()
+                .filter(position -> position.getValue().hasOffset())
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, position -> position.getValue().offset()));
     }
 }

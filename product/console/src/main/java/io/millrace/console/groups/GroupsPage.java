@@ -4,7 +4,7 @@ import io.millrace.api.queues.DeadLetterReport;
 import io.millrace.api.queues.GroupRedrive;
 import io.millrace.api.queues.ShareCounts;
 import io.millrace.api.queues.ShareWaits;
-import io.millrace.console.view.ConfigEdit;
+import io.millrace.console.view.Basis;
 import io.millrace.console.view.ConfigListing;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
@@ -13,6 +13,9 @@ import io.millrace.console.view.ConsoleView.Group;
 import io.millrace.console.view.ConsoleView.Groups;
 import io.millrace.console.view.JsonObject;
 import io.millrace.console.view.ProblemNote;
+import io.millrace.console.view.SettingForm;
+import io.millrace.console.view.ViewChangeFacts;
+import io.millrace.insight.change.Removals;
 import io.millrace.insight.lag.ConsumerLag.PartitionLag;
 import io.millrace.insight.lag.GroupPosition;
 import io.millrace.insight.lag.LagTotal;
@@ -103,6 +106,7 @@ public record GroupsPage(ConsoleView view, LagHistory history) {
         var causes = new LagCauses(view, history, group, members);
         return ProblemNote.addTo(json(group, found, lags), "causes", diagnosis -> causes.find(diagnosis, lags, waits))
                 .put("missingBrokers", positions.containsKey(id) ? List.of() : List.of(group.coordinator()))
+                .put(GroupOffsets.basis(found, id))
                 .put("members", members)
                 .put("allowed", view.allowed(ResourceType.GROUP, id))
                 .put(
@@ -142,14 +146,22 @@ public record GroupsPage(ConsoleView view, LagHistory history) {
     public JsonObject redrive(ConsoleRequest request) throws ConsoleException {
         String id = request.text("group");
         view.require(AclOperation.READ, ResourceType.GROUP, id);
+        Basis basis = basis(id);
+        basis.requireUnchanged(request);
         GroupRedrive.Result result =
                 new GroupRedrive(view.operations(), id, _ -> true, Optional.empty(), !request.flag("apply")).run();
-        return new JsonObject().put("counts", result.counts()).put("problems", result.problems());
+        return new JsonObject().put(basis).put("counts", result.counts()).put("problems", result.problems());
     }
 
     public JsonObject delete(ConsoleRequest request) throws ConsoleException, IOException {
         String id = request.text("group");
         view.require(AclOperation.DELETE, ResourceType.GROUP, id);
+        Groups found = view.groups(id::equals);
+        GroupOffsets.basis(found, id).requireUnchanged(request);
+        if (request.isPreview()) {
+            return JsonObject.question(
+                    Removals.ofGroup(new ViewChangeFacts(view), id, GroupOffsets.committed(found, id)));
+        }
         var response = view.send(
                 GroupCoordinators.find(view, id),
                 DELETE_VERSION,
@@ -173,7 +185,14 @@ public record GroupsPage(ConsoleView view, LagHistory history) {
         String id = request.text("group");
         view.require(AclOperation.DELETE, ResourceType.GROUP, id);
         TopicImage topic = view.topic(request.text("topic"), AclOperation.READ);
-        boolean isShare = view.groups(id::equals).listed().stream().anyMatch(Group::isShare);
+        Groups found = view.groups(id::equals);
+        GroupOffsets.basis(found, id).requireUnchanged(request);
+        if (request.isPreview()) {
+            Map<TopicPartition, Long> offsets = new HashMap<>(GroupOffsets.committed(found, id));
+            offsets.keySet().removeIf(partition -> !partition.topic().equals(topic.name()));
+            return JsonObject.question(Removals.ofOffsets(new ViewChangeFacts(view), id, offsets));
+        }
+        boolean isShare = found.listed().stream().anyMatch(Group::isShare);
         ApiError error =
                 GroupCoordinators.writer(view, id, isShare).delete(topic.name(), ConsoleView.partitions(topic));
         ConsoleException.requireNoError(error.error().code(), error.message());
@@ -183,14 +202,18 @@ public record GroupsPage(ConsoleView view, LagHistory history) {
     public JsonObject configuration(ConsoleRequest request) throws ConsoleException, IOException {
         String id = request.text("group");
         view.require(AclOperation.DESCRIBE_CONFIGS, ResourceType.GROUP, id);
-        return new ConfigListing(view, view.brokerId()).json(new ConfigResource(ConfigResource.Type.GROUP, id));
+        return new ConfigListing(view, view.brokerId())
+                .json(new ConfigResource(ConfigResource.Type.GROUP, id), basis(id));
     }
 
     /** Sets one key, or returns it to its default if the request has no value. */
     public JsonObject configure(ConsoleRequest request) throws ConsoleException, IOException {
         String id = request.text("group");
-        new ConfigEdit(new ConfigResource(ConfigResource.Type.GROUP, id), request.text("key"), request.find("value"))
-                .apply(view, view.brokerId());
-        return new JsonObject().put("id", id);
+        return new SettingForm(view, view.brokerId(), new ConfigResource(ConfigResource.Type.GROUP, id), basis(id))
+                .submit(request);
+    }
+
+    private Basis basis(String id) {
+        return GroupOffsets.basis(view.groups(id::equals), id);
     }
 }

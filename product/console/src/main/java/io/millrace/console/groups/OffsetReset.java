@@ -1,5 +1,6 @@
 package io.millrace.console.groups;
 
+import io.millrace.console.view.Basis;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
@@ -17,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.requests.ApiError;
@@ -40,7 +40,14 @@ public record OffsetReset(ConsoleView view) {
         if (!isKnown && request.text("to").equals("shift")) {
             throw new ConsoleException("The present offsets of group " + group + " cannot be read. Try again later");
         }
-        Map<TopicPartition, Long> before = offsets(positions);
+        Map<TopicPartition, Long> before = GroupOffsets.committed(found, group);
+        boolean apply = request.flag("apply");
+        // A preview is based on the group, and its application on the offsets that the preview has shown.
+        Basis ofGroup = GroupOffsets.basis(found, group);
+        Basis ofOffsets = ofGroup.part(
+                "The position of group " + group,
+                partitions.stream().map(before::get).toList());
+        (apply ? ofOffsets : ofGroup).requireUnchanged(request);
         Map<TopicPartition, Range> ranges = view.ranges(partitions);
         Map<TopicPartition, Long> targets = new LinkedHashMap<>();
         for (TopicPartition partition : partitions) {
@@ -51,7 +58,6 @@ public record OffsetReset(ConsoleView view) {
             StartPoint target = target(request, before.getOrDefault(partition, range.end()));
             targets.put(partition, view.offsetOf(target, partition, range));
         }
-        boolean apply = request.flag("apply");
         if (apply) {
             Map<TopicPartition, OffsetWriter.Position> offsets = new HashMap<>();
             targets.forEach((partition, target) -> offsets.put(partition, new OffsetWriter.Position(target, "")));
@@ -69,7 +75,7 @@ public record OffsetReset(ConsoleView view) {
                         Math.max(
                                 0,
                                 ranges.getOrDefault(partition, new Range(0, 0)).end() - target))));
-        return new JsonObject().put("applied", apply).put("partitions", rows);
+        return new JsonObject().put(ofOffsets).put("applied", apply).put("partitions", rows);
     }
 
     /** Each line of {@code topic} names one. All permissions are checked before an offset changes. */
@@ -99,12 +105,5 @@ public record OffsetReset(ConsoleView view) {
             case "time" -> new StartPoint.Time(request.number("value", 0));
             default -> throw new ConsoleException("Choose where the group continues");
         };
-    }
-
-    private static Map<TopicPartition, Long> offsets(Map<TopicPartition, GroupPosition> positions) {
-        return positions.entrySet().stream()
-                .filter(position -> position.getValue().hasOffset())
-                .collect(Collectors.toMap(
-                        Map.Entry::getKey, position -> position.getValue().offset()));
     }
 }

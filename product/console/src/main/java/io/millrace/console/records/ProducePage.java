@@ -1,5 +1,6 @@
 package io.millrace.console.records;
 
+import io.millrace.console.view.Basis;
 import io.millrace.console.view.ConfigListing;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
@@ -76,6 +77,7 @@ public record ProducePage(ConsoleView view) {
      */
     public JsonObject sendAgain(ConsoleRequest request) throws ConsoleException, ThrottledException {
         TopicImage source = view.topic(request.text("topic"), AclOperation.READ);
+        Basis.ofTopic(source).requireUnchanged(request);
         TopicImage target = writable(request.text("target"));
         List<String> positions = List.of(request.text("records").split(",", COPIES_MAX));
         if (!positions.stream().allMatch(position -> position.matches("\\d{1,9}:\\d{1,18}"))) {
@@ -237,14 +239,21 @@ public record ProducePage(ConsoleView view) {
         }
     }
 
+    /** A list of pairs can repeat a name, which an object cannot. */
     private static Header[] headers(ConsoleRequest request) throws ConsoleException, IOException {
-        Object given = Objects.requireNonNullElse(request.parameters().get("headers"), Map.of());
-        if (!(given instanceof Map<?, ?> values)) {
-            throw new ConsoleException("The headers must be one JSON object, such as {\"trace\": \"a1\"}");
-        }
+        Object given = Objects.requireNonNullElse(request.parameters().get("headers"), List.of());
+        List<?> pairs = given instanceof Map<?, ?> values
+                ? values.entrySet().stream()
+                        .map(each -> Arrays.asList(each.getKey(), each.getValue()))
+                        .toList()
+                : given instanceof List<?> list ? list : List.of(given);
         List<Header> headers = new ArrayList<>();
-        for (Map.Entry<?, ?> header : values.entrySet()) {
-            headers.add(new RecordHeader(String.valueOf(header.getKey()), utf8(header.getValue())));
+        for (Object each : pairs) {
+            if (!(each instanceof List<?> pair && pair.size() == 2 && pair.getFirst() instanceof String name)) {
+                throw new ConsoleException(
+                        "The headers must be one JSON object, such as {\"trace\": \"a1\"}, or a list of pairs, such as [[\"trace\", \"a1\"]]");
+            }
+            headers.add(new RecordHeader(name, utf8(pair.getLast())));
         }
         return headers.toArray(Header[]::new);
     }

@@ -1,6 +1,7 @@
 package io.millrace.console.records;
 
 import io.millrace.console.records.NewestMatches.Position;
+import io.millrace.console.view.Basis;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
@@ -54,6 +55,7 @@ public record RecordsPage(ConsoleView view) {
                             stable.entrySet().stream()
                                     .filter(log -> !log.getValue().equals(logs.get(log.getKey())))
                                     .count())
+                    .put(Basis.ofTopic(view, request.text("topic")))
                     .put("unavailable", partitions.size() - unread.size());
         } catch (IllegalArgumentException invalidFilter) {
             throw new ConsoleException(String.valueOf(invalidFilter.getMessage()));

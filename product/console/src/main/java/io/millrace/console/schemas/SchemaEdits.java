@@ -1,5 +1,6 @@
 package io.millrace.console.schemas;
 
+import io.millrace.console.view.Basis;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
@@ -9,7 +10,7 @@ import io.millrace.formats.registry.SchemaSource;
 import io.millrace.formats.registry.VersionedSchema;
 import io.millrace.formats.schema.SchemaReference;
 import io.millrace.formats.schema.SchemaType;
-import io.millrace.security.acl.InvisibleCharacters;
+import io.millrace.insight.change.NewNames;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,7 @@ public record SchemaEdits(ConsoleView view) {
     public JsonObject check(ConsoleRequest request) throws ConsoleException, IOException {
         RegistryClient registry = registry();
         String subject = request.text("subject");
+        requireAsMeant(request, registry);
         SchemaSource source = source(request);
         Optional<Integer> same = registry.lookUp(subject, source, false).map(VersionedSchema::version);
         List<String> problems = new ArrayList<>();
@@ -41,11 +43,26 @@ public record SchemaEdits(ConsoleView view) {
         SchemaSource source = source(request);
         String subject = request.text("subject");
         ConsoleException.requireNone(registry.ambiguity(source));
-        Optional<String> invisible = InvisibleCharacters.problem(subject);
-        if (invisible.isPresent() && !registry.subjects(subject, false).contains(subject)) {
-            throw new ConsoleException(invisible.get());
-        }
+        requireAsMeant(request, registry);
         return new JsonObject().put("id", registry.register(subject, source, false));
+    }
+
+    static Basis basis(String subject, List<Integer> versions) {
+        return Basis.of("Subject " + subject, versions);
+    }
+
+    /** Refuses a misleading new name, and a new version that would drop what a colleague has registered meanwhile. */
+    private static void requireAsMeant(ConsoleRequest request, RegistryClient registry)
+            throws ConsoleException, IOException {
+        String subject = request.text("subject");
+        Optional<String> badName = NewNames.plainRefusal(subject);
+        if (badName.isEmpty() && request.find(Basis.FIELD).isEmpty()) {
+            return;
+        }
+        boolean exists = registry.subjects(subject, false).contains(subject);
+        (exists ? basis(subject, registry.versions(subject, false)) : Basis.absent("Subject " + subject))
+                .requireUnchanged(request);
+        ConsoleException.requireNone(badName.filter(_ -> !exists));
     }
 
     private RegistryClient registry() throws ConsoleException {

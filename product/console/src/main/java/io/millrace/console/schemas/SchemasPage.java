@@ -88,6 +88,7 @@ public record SchemasPage(ConsoleView view) {
                 .put("subject", subject)
                 .put("version", shown.version())
                 .put("versions", versions)
+                .put(SchemaEdits.basis(subject, versions))
                 .put("external", view.hasExternalRegistry())
                 .put("id", shown.id())
                 .put("guid", shown.guid())

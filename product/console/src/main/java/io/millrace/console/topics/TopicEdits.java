@@ -1,13 +1,19 @@
 package io.millrace.console.topics;
 
-import io.millrace.console.view.ConfigEdit;
+import io.millrace.console.view.Basis;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
+import io.millrace.console.view.SettingForm;
+import io.millrace.console.view.ViewChangeFacts;
+import io.millrace.insight.change.SettingChange;
+import io.millrace.insight.change.TopicHarm;
+import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.TopicImage;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
@@ -45,16 +51,11 @@ public record TopicEdits(ConsoleView view) {
                 .setName(request.text("name").trim())
                 .setNumPartitions(request.intNumber("partitions", -1))
                 .setReplicationFactor((short) Math.clamp(request.number("replicas", -1), -1, Short.MAX_VALUE));
-        for (String line : request.lines("configs")) {
-            String[] parts = line.split("\\s*=\\s*", 2);
-            if (parts.length < 2) {
-                throw new ConsoleException("Write a setting as KEY=VALUE, such as segment.ms=3600000, not as " + line);
-            }
-            if (topic.configs().find(parts[0]) != null) {
-                throw new ConsoleException("The key " + parts[0] + " is set twice. Remove one of its values");
-            }
-            topic.configs().add(new CreatableTopicConfig().setName(parts[0]).setValue(parts[1]));
-        }
+        SettingChange settings = SettingChange.parse(
+                new ConfigResource(ConfigResource.Type.TOPIC, topic.name()), settings(request), List.of());
+        settings.set()
+                .forEach((key, value) -> topic.configs()
+                        .add(new CreatableTopicConfig().setName(key).setValue(value)));
         CreateTopicsResponseData response = view.send(
                 CREATE_VERSION,
                 new CreateTopicsRequestData()
@@ -64,10 +65,25 @@ public record TopicEdits(ConsoleView view) {
         for (CreateTopicsResponseData.CreatableTopicResult result : response.topics()) {
             ConsoleException.requireNoError(result.errorCode(), result.errorMessage());
         }
-        return new JsonObject().put("name", topic.name());
+        return new JsonObject().put("name", topic.name()).put("warnings", settings.warnings(new ViewChangeFacts(view)));
+    }
+
+    private static Map<String, String> settings(ConsoleRequest request) throws ConsoleException {
+        Map<String, String> settings = new LinkedHashMap<>();
+        for (String line : request.lines("configs")) {
+            String[] parts = line.split("\\s*=\\s*", 2);
+            if (parts.length < 2) {
+                throw new ConsoleException("Write a setting as KEY=VALUE, such as segment.ms=1h, not as " + line);
+            }
+            if (settings.put(parts[0], parts[1]) != null) {
+                throw new ConsoleException("The key " + parts[0] + " is set twice. Remove one of its values");
+            }
+        }
+        return settings;
     }
 
     public JsonObject addPartitions(ConsoleRequest request) throws ConsoleException, IOException {
+        Basis.ofTopic(view, request.text("topic")).requireUnchanged(request);
         CreatePartitionsTopic topic = new CreatePartitionsTopic()
                 .setName(request.text("topic"))
                 .setCount(request.intNumber("partitions", -1))
@@ -77,10 +93,19 @@ public record TopicEdits(ConsoleView view) {
                 new CreatePartitionsRequestData()
                         .setTopics(new CreatePartitionsTopicCollection(
                                 List.of(topic).iterator()))
+                        .setValidateOnly(request.isPreview())
                         .setTimeoutMs(TIMEOUT_MS),
                 new CreatePartitionsResponseData());
         for (CreatePartitionsResponseData.CreatePartitionsTopicResult result : response.results()) {
             ConsoleException.requireNoError(result.errorCode(), result.errorMessage());
+        }
+        if (request.isPreview()) {
+            int present =
+                    view.topic(topic.name(), AclOperation.ALTER).partitions().size();
+            var nothingElse =
+                    new SettingChange(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()), Map.of(), List.of());
+            return JsonObject.question(
+                    nothingElse.describe(new ViewChangeFacts(view), TopicHarm.morePartitions(present, topic.count())));
         }
         return new JsonObject().put("name", topic.name());
     }
@@ -88,16 +113,23 @@ public record TopicEdits(ConsoleView view) {
     /** Sets one key, or returns it to its default if the request has no value. */
     public JsonObject configure(ConsoleRequest request) throws ConsoleException, IOException {
         String name = request.text("topic");
-        new ConfigEdit(
+        return new SettingForm(
+                        view,
+                        view.brokerId(),
                         new ConfigResource(ConfigResource.Type.TOPIC, name),
-                        request.text("key").trim(),
-                        request.find("value"))
-                .apply(view, view.brokerId());
-        return new JsonObject().put("name", name);
+                        Basis.ofTopic(view, name))
+                .submit(request);
     }
 
     public JsonObject delete(ConsoleRequest request) throws ConsoleException, IOException {
-        String name = confirmedName(request);
+        String name = request.text("topic");
+        Basis.ofTopic(view, name).requireUnchanged(request);
+        if (request.isPreview()) {
+            boolean isForGood = view.deletedTopicRetentionMs() == 0
+                    || InternalTopics.contains(view.topic(name, AclOperation.DESCRIBE));
+            return JsonObject.question(new TopicHarm(new ViewChangeFacts(view)).deletion(name, isForGood));
+        }
+        requireConfirmedName(request);
         DeleteTopicsResponseData response = view.send(
                 DELETE_VERSION,
                 new DeleteTopicsRequestData()
@@ -112,7 +144,12 @@ public record TopicEdits(ConsoleView view) {
 
     /** Deletes all records, and keeps the topic. */
     public JsonObject purge(ConsoleRequest request) throws ConsoleException, IOException {
-        TopicImage topic = view.topic(confirmedName(request), AclOperation.DELETE);
+        Basis.ofTopic(view, request.text("topic")).requireUnchanged(request);
+        TopicImage topic = view.topic(request.text("topic"), AclOperation.DELETE);
+        if (request.isPreview()) {
+            return JsonObject.question(describePurge(topic));
+        }
+        requireConfirmedName(request);
         Map<Integer, DeleteRecordsTopic> byLeader = new HashMap<>();
         for (TopicPartition id : ConsoleView.partitions(topic)) {
             byLeader.computeIfAbsent(ConsoleView.leader(topic, id), _ -> new DeleteRecordsTopic().setName(topic.name()))
@@ -129,20 +166,33 @@ public record TopicEdits(ConsoleView view) {
             for (var result : response.topics().iterator().next().partitions()) {
                 boolean compacted = result.errorCode() == Errors.POLICY_VIOLATION.code();
                 ConsoleException.requireNoError(
-                        result.errorCode(),
-                        compacted
-                                ? "A compacted topic cannot be purged. Add delete to its cleanup.policy first"
-                                : null);
+                        result.errorCode(), compacted ? TopicHarm.purgeRefusal(topic.name()) : null);
             }
         }
         return new JsonObject().put("name", topic.name());
     }
 
-    private static String confirmedName(ConsoleRequest request) throws ConsoleException {
+    private String describePurge(TopicImage topic) throws ConsoleException {
+        var changes = new TopicHarm(new ViewChangeFacts(view));
+        if (changes.isOnlyCompacted(topic.name())) {
+            throw new ConsoleException(TopicHarm.purgeRefusal(topic.name()));
+        }
+        var ranges = view.ranges(ConsoleView.partitions(topic));
+        if (ranges.size() < topic.partitions().size()) {
+            throw new ConsoleException("Not all partitions of " + topic.name()
+                    + " have a leader that answers. Start the brokers that are down");
+        }
+        return changes.purge(
+                topic.name(),
+                ranges.values().stream()
+                        .mapToLong(range -> Math.max(0, range.end() - range.start()))
+                        .sum());
+    }
+
+    private static void requireConfirmedName(ConsoleRequest request) throws ConsoleException {
         String name = request.text("topic");
         if (!request.find("confirm").orElse("").equals(name)) {
             throw new ConsoleException("Enter the name of the topic to confirm: " + name);
         }
-        return name;
     }
 }

@@ -6,6 +6,7 @@ import io.millrace.api.report.ActivityRows.TopicRow;
 import io.millrace.api.report.TieredRow;
 import io.millrace.api.report.TieredTotals;
 import io.millrace.console.groups.GroupOffsets;
+import io.millrace.console.view.Basis;
 import io.millrace.console.view.ConfigListing;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
@@ -202,6 +203,7 @@ public record TopicsPage(ConsoleView view) {
                 .put("undeleteMs", InternalTopics.contains(topic) ? 0 : view.deletedTopicRetentionMs())
                 .put("tiered", TieredTotals.of(tiered).orElse(null))
                 .put("allowed", view.allowed(ResourceType.TOPIC, topic.name()))
+                .put(Basis.ofTopic(topic))
                 .put("layout", partitions);
     }
 
@@ -209,6 +211,7 @@ public record TopicsPage(ConsoleView view) {
     public JsonObject configuration(ConsoleRequest request) throws ConsoleException, IOException {
         String name =
                 view.topic(request.text("topic"), AclOperation.DESCRIBE_CONFIGS).name();
-        return new ConfigListing(view, view.brokerId()).json(new ConfigResource(ConfigResource.Type.TOPIC, name));
+        return new ConfigListing(view, view.brokerId())
+                .json(new ConfigResource(ConfigResource.Type.TOPIC, name), Basis.ofTopic(view, name));
     }
 }

@@ -13,6 +13,10 @@ public record ConfigEdit(ConfigResource resource, String key, Optional<String> v
 
     /** @param broker receives the request */
     public void apply(ConsoleView view, int broker) throws ConsoleException, IOException {
+        send(view, broker, false);
+    }
+
+    void send(ConsoleView view, int broker, boolean onlyValidates) throws ConsoleException, IOException {
         var altered = new IncrementalAlterConfigsRequestData.AlterConfigsResource()
                 .setResourceType(resource.type().id())
                 .setResourceName(resource.name());
@@ -21,7 +25,7 @@ public record ConfigEdit(ConfigResource resource, String key, Optional<String> v
                         .setName(key)
                         .setConfigOperation((value.isPresent() ? OpType.SET : OpType.DELETE).id())
                         .setValue(value.orElse(null)));
-        var request = new IncrementalAlterConfigsRequestData();
+        var request = new IncrementalAlterConfigsRequestData().setValidateOnly(onlyValidates);
         request.resources().add(altered);
         for (var result : view.send(broker, VERSION, request, new IncrementalAlterConfigsResponseData())
                 .responses()) {

@@ -25,22 +25,42 @@ import org.jspecify.annotations.Nullable;
 public record ConfigListing(ConsoleView view, int broker) {
     private static final short VERSION = 4;
 
-    /** All keys of a resource. */
-    public JsonObject json(ConfigResource resource) throws ConsoleException, IOException {
+    /** All keys of a resource. Each has its own basis, which is a part of that of the resource. */
+    public JsonObject json(ConfigResource resource, Basis owner) throws ConsoleException, IOException {
+        boolean mayChange = allows(view, AclOperation.ALTER_CONFIGS, resource);
+        return JsonObject.of(entries(resource).stream()
+                .map(entry -> json(entry).put("mayChange", mayChange).put(basis(owner, entry)))
+                .toList());
+    }
+
+    /** Includes the values that others override, because a form can change the default of all brokers. */
+    static Basis basis(Basis owner, DescribeConfigsResourceResult entry) {
+        List<String> sources = entry.synonyms().stream()
+                .map(each -> each.source() + hidden(each.value()))
+                .toList();
+        return owner.part("The setting " + entry.name(), entry.configSource(), hidden(entry.value()), sources);
+    }
+
+    private static String hidden(@Nullable String value) {
+        return UrlSecrets.hide(String.valueOf(value));
+    }
+
+    static boolean allows(ConsoleView view, AclOperation operation, ConfigResource resource) {
+        return resource.type() == ConfigResource.Type.BROKER
+                ? view.allowsOnCluster(operation)
+                : view.allows(operation, ResourceType.fromString(resource.type().name()), resource.name());
+    }
+
+    /** For all brokers, it describes the one that receives the request. */
+    List<DescribeConfigsResourceResult> entries(ConfigResource resource) throws ConsoleException, IOException {
+        String name = resource.type() == ConfigResource.Type.BROKER ? Integer.toString(broker) : resource.name();
         var request = new DescribeConfigsRequestData()
-                .setResources(List.of(described(resource.type(), resource.name(), null)))
+                .setResources(List.of(described(resource.type(), name, null)))
+                .setIncludeSynonyms(true)
                 .setIncludeDocumentation(true);
         DescribeConfigsResult result = send(request).getFirst();
         ConsoleException.requireNoError(result.errorCode(), result.errorMessage());
-        boolean mayChange = resource.type() == ConfigResource.Type.BROKER
-                ? view.allowsOnCluster(AclOperation.ALTER_CONFIGS)
-                : view.allows(
-                        AclOperation.ALTER_CONFIGS,
-                        ResourceType.fromString(resource.type().name()),
-                        resource.name());
-        return JsonObject.of(result.configs().stream()
-                .map(entry -> json(entry).put("mayChange", mayChange))
-                .toList());
+        return result.configs();
     }
 
     private static JsonObject json(DescribeConfigsResourceResult entry) {

@@ -90,4 +90,9 @@ public record ConsoleRequest(Map<String, @Nullable Object> parameters) {
     public boolean flag(String name) {
         return find(name).filter("true"::equals).isPresent();
     }
+
+    /** Whether the page only asks what the change would destroy. */
+    public boolean isPreview() {
+        return flag("preview");
+    }
 }

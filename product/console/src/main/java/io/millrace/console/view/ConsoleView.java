@@ -42,7 +42,13 @@ import org.jspecify.annotations.Nullable;
  * the equivalent Kafka request. Methods may block, but never wait for a quota. Safe for any thread.
  */
 public interface ConsoleView {
-    record Account(String name, List<ScramMechanism> mechanisms, boolean unrestricted, List<String> groups) {}
+    /** @param passwordVersion changes with the password, and reveals nothing about it */
+    record Account(
+            String name,
+            List<ScramMechanism> mechanisms,
+            boolean unrestricted,
+            List<String> groups,
+            int passwordVersion) {}
 
     /** @param coordinator id of the broker that coordinates the group */
     record Group(String id, String state, String type, String protocol, int coordinator) {
@@ -161,6 +167,9 @@ public interface ConsoleView {
                 .toList();
     }
 
+    /** Asks all brokers, and returns those that do not answer. Without a majority, the controller cannot fence them. */
+    List<Integer> silentBrokers();
+
     boolean isCordoned(BrokerRegistration broker);
 
     /** The dynamic value of {@code cordoned.log.dirs}; empty without one. */
@@ -172,6 +181,9 @@ public interface ConsoleView {
 
     /** Ordered by name. */
     List<TopicImage> topics();
+
+    /** Empty also if the user may not describe the topic. */
+    Optional<TopicImage> findTopic(String name);
 
     /** Checks the permission first, so that the error does not reveal whether the topic exists. */
     TopicImage topic(String name, AclOperation operation) throws ConsoleException;

@@ -47,6 +47,15 @@ public final class JsonObject {
         return this;
     }
 
+    public JsonObject put(Basis basis) {
+        return put(Basis.FIELD, basis.token());
+    }
+
+    /** The answer to a preview: the text that a person has to confirm, or null if the change needs no question. */
+    public static JsonObject question(@Nullable String text) {
+        return new JsonObject().put("question", text);
+    }
+
     /** The first rows of a report that match the search of a request. */
     public static JsonObject of(ActivityReport<?> report, ConsoleRequest request) {
         List<Map<String, Object>> rows = report.rows().stream()

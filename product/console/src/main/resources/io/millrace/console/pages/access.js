@@ -1,8 +1,8 @@
 import { IDENTITY } from './activity.js';
 import { get, post } from './api.js';
-import { h, button, card, heading, name, note, show, some, tag } from './dom.js';
+import { h, button, card, heading, name, note, some, tag } from './dom.js';
 import { duration, number, rate, words } from './format.js';
-import { ask, confirmChange, field, input, searchBox, select } from './forms.js';
+import { ask, confirmChange, field, input, postReviewed, searchBox, select } from './forms.js';
 import { live } from './live.js';
 import { mayOnCluster } from './session.js';
 import { amount, report } from './table.js';
@@ -39,20 +39,20 @@ async function users(search) {
     Permissions: user => user.unrestricted ? tag('full access', 'warning') : 'by ACLs',
     Groups: user => some(user.groups, 4),
     Mechanisms: user => user.mechanisms.join(', '),
-    '#Action': ({ name }) => mayOnCluster('ALTER') && [button('Change password', () => setPassword(name), 'small'), ' ',
-      button('Delete', () => confirmChange('Delete user', `This disconnects the clients of ${name}. It leaves its groups, and its ACLs stay.`, 'delete-user', { name }), 'small danger')],
+    '#Action': ({ name, basis }) => mayOnCluster('ALTER') && [button('Change password', () => setPassword(name, basis), 'small'), ' ',
+      button('Delete', () => confirmChange('Delete user', 'delete-user', { name, basis }), 'small danger')],
   }, 'No user with a password was found.', { name: 'users' });
 }
 
-/** @param {string} [name] none for a new user */
-function setPassword(name) {
+/** @param {string} [name] none for a new user @param {string} [basis] */
+function setPassword(name, basis) {
   ask(name ? 'Change password' : 'Create user', [
     input('Name', 'name', { required: true, value: name, readonly: name != null }),
     input('Password', 'password', { required: true, type: 'password', autocomplete: 'new-password' }),
     input('Repeat the password', 'repeated', { required: true, type: 'password', autocomplete: 'new-password' }),
   ], 'Save', ({ repeated, ...values }) => {
     if (repeated !== values.password) throw new Error('The passwords differ. Enter them again.');
-    return post('set-user', { ...values, create: name == null });
+    return post('set-user', { ...values, basis, create: name == null });
   });
 }
 
@@ -70,8 +70,7 @@ async function acls(search) {
     Operation: acl => [tag(words(acl.permission), acl.permission === 'DENY' ? 'error' : ''), ' ', words(acl.operation)],
     Resource: acl => h('div', { class: 'wrap' }, resource(acl)),
     Host: acl => acl.host,
-    '#Action': acl => mayOnCluster('ALTER') && button('Remove', () => confirmChange('Remove ACL',
-      `${acl.principal}: ${words(acl.permission)} ${words(acl.operation)} on ${resource(acl)}`, 'remove-acl', acl), 'small danger'),
+    '#Action': acl => mayOnCluster('ALTER') && button('Remove', () => confirmChange('Remove ACL', 'remove-acl', acl), 'small danger'),
   }, found.enforced ? 'No ACL was found.' : 'There are no ACLs, so every client has full access.', { name: 'acls' });
 }
 
@@ -86,11 +85,7 @@ function addAcl() {
       choice('Resource type', 'type', RESOURCES), choice('Pattern', 'pattern', ['LITERAL', 'PREFIXED'])),
     input('Resource name', 'name', { placeholder: '* for all; hr.* for a prefix; empty for the cluster' }),
     note('The first ACL of a cluster makes you a super user, and restricts all other users to their ACLs.'),
-  ], 'Add', async ({ user, ...values }, status) => {
-    const { warning } = await post('add-acl', { ...values, principal: /^(User|Group):/.test(user) ? user : `User:${user}` });
-    if (warning) show(status, h('p', {}, h('strong', {}, `The ACL was added, but ${warning}`)));
-    return !warning;
-  });
+  ], 'Add', ({ user, ...values }) => post('add-acl', { ...values, principal: /^(User|Group):/.test(user) ? user : `User:${user}` }));
 }
 
 /** @param {Quota} quota */
@@ -103,7 +98,7 @@ async function quotas(search) {
     Quota: quota => quota.key,
     '#Limit per broker': quota => amount(quota.value, quota.key.endsWith('byte_rate') ? rate : number),
     '#Action': quota => mayOnCluster('ALTER_CONFIGS') && button('Remove',
-      () => confirmChange('Remove quota', `${quota.key} of ${owner(quota)}`, 'set-quota', { ...quota, value: null }), 'small danger'),
+      () => confirmChange('Remove quota', 'set-quota', { ...quota, value: null }), 'small danger'),
   }, 'No quota was found.', { name: 'quotas' });
 }
 
@@ -112,10 +107,10 @@ function setQuota() {
     note('Enter a user, a client id, both, or an IP address. * sets the default for each one.'),
     h('div', { class: 'pairs' }, input('User', 'user'), input('Client id', 'client-id')), input('IP address', 'ip'),
     field('Quota', select({ name: 'key' }, QUOTAS)),
-    input('Limit per broker', 'value', { type: 'number', min: 0, step: 'any', required: true }),
-  ], 'Set', ({ key, value, ...names }) => {
+    input('Limit per broker', 'value', { required: true, placeholder: 'A number; bytes also as 500K or 10M' }),
+  ], 'Set', ({ key, value, ...names }, status, action) => {
     const entity = Object.entries(names).filter(([, name]) => name).map(([type, name]) => [type, name === '*' ? null : name]);
-    return post('set-quota', { key, value, entity: Object.fromEntries(entity) });
+    return postReviewed('set-quota', { key, value, entity: Object.fromEntries(entity) }, status, action);
   });
 }
 

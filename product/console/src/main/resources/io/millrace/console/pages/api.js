@@ -3,17 +3,28 @@ import { hasEnded, keepFresh, ROOT, token } from './tokens.js';
 
 /** A request that a quota has refused is repeated, unless that takes longer than this. */
 const QUOTA_WAIT_SECONDS_MAX = 15;
+/** A read on a connection that has died silently would never end, and its page would never load again. */
+const READ_MS_MAX = 120_000;
 
 /** @type {<N extends keyof Reads>(name: N, parameters?: Record<string, string | number | boolean>) => Promise<Reads[N]>} */
 export const get = (name, parameters = {}) =>
-  send(`${name}?${new URLSearchParams(Object.entries(parameters).map(([key, value]) => [key, String(value)]))}`, {});
+  send(`${name}?${new URLSearchParams(Object.entries(parameters).map(([key, value]) => [key, String(value)]))}`, { signal: AbortSignal.timeout(READ_MS_MAX) });
 
-/** @type {<N extends keyof Changes>(name: N, body: object) => Promise<Changes[N]>} */
-export const post = async (name, body) => {
-  const answer = await send(name, { method: 'POST', body: JSON.stringify(body) });
-  dispatchEvent(new Event('changed'));
-  return answer;
-};
+/**
+ * A failure also reloads the page's data: the change may have been refused because that data is out of date.
+ * @type {<N extends keyof Changes>(name: N, body: object) => Promise<Changes[N]>}
+ */
+export const post = (name, body) => send(name, { method: 'POST', body: JSON.stringify(body) }).finally(() => dispatchEvent(new Event('changed')));
+
+/**
+ * Checks a change without making it. Returns the text that the user has to confirm, or null if the change needs no question.
+ * @param {ReviewedChange} name @param {object} body @returns {Promise<string | null>}
+ */
+export const question = (name, body) => send(name, { method: 'POST', body: JSON.stringify({ ...body, preview: true }) })
+  .then(answer => answer.question, error => {
+    dispatchEvent(new Event('changed'));
+    throw error;
+  });
 
 /**
  * Reads with POST, because the cursor of a topic with hundreds of partitions is too long for the addresses that proxies accept.

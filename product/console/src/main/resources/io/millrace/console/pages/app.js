@@ -13,7 +13,7 @@ import { messages } from './messages.js';
 import { overview } from './overview.js';
 import { schema, schemas, subject } from './schemas.js';
 import { loadSession, mayOnCluster, mayOnSomeTopic, session } from './session.js';
-import { forgetLogin, token } from './tokens.js';
+import { forgetLogin, onLoginElsewhere, token } from './tokens.js';
 import { buildTopBar, showSection, showSession } from './top-bar.js';
 import { topic } from './topic.js';
 import { topics } from './topics.js';
@@ -96,6 +96,10 @@ buildTopBar(open);
 // ACLs can have changed. If the request fails, those of the page fail too, and show the reason.
 addEventListener('hashchange', () => { open(); updateMenu().catch(error => console.debug(reason(error))); });
 addEventListener('unauthenticated', requireLogin);
+onLoginElsewhere(() => {
+  if (token()) start().catch(error => showLogin(reason(error)));
+  else if (session.user !== 'ANONYMOUS') showLogin('You have logged out in another tab, or the session has ended.');
+});
 endSignOn().then(start, error => showLogin(reason(error))).catch(error => {
   if (document.body.classList.contains('login')) return;
   // Without the identity provider, a login with a password still works.

@@ -2,7 +2,7 @@ import { kept } from './address.js';
 import { get, post } from './api.js';
 import { h, bar, button, buttonLink, card, heading, link, name, note, tag } from './dom.js';
 import { brokerNames, bytes, duration, number, plural } from './format.js';
-import { ask, askWithPreview, check, confirmChange, field, searchBox, select } from './forms.js';
+import { ask, askWithPreview, check, field, searchBox, select } from './forms.js';
 import { live } from './live.js';
 import { problem } from './problems.js';
 import { mayOnCluster } from './session.js';
@@ -39,7 +39,7 @@ export function broker(page) {
       const { rows } = await get('broker-config', { broker: page.name });
       const wanted = search.value.trim().toLowerCase();
       return settings(rows.filter(row => wanted ? row.key.includes(wanted) : allKeys.checked || isSet(row)),
-        values => post('configure-broker', { broker: page.name, ...values }), scope);
+        'configure-broker', { broker: page.name }, scope);
     }),
   ])];
 }
@@ -47,7 +47,7 @@ export function broker(page) {
 /** @param {Broker[]} all */
 const brokers = all => table(all, {
   Broker: broker => h('strong', {}, `Broker ${broker.id}`),
-  State: broker => h('div', { class: 'tags' }, broker.running ? tag('running') : tag('down', 'error'), broker.controller && tag('controller', 'plain'),
+  State: broker => h('div', { class: 'tags' }, broker.running ? tag('running') : tag(broker.fenced ? 'down' : 'does not answer', 'error'), broker.controller && tag('controller', 'plain'),
     broker.cordoned && tag('cordoned', 'warning'), broker.maintenance && tag('maintenance', 'warning')),
   Address: broker => [broker.addresses.map(address => h('div', {}, address)), broker.rack && note(`Rack ${broker.rack}`)],
   Version: broker => [h('div', {}, broker.version || '–'), broker.commit && note(broker.commit)],
@@ -56,7 +56,7 @@ const brokers = all => table(all, {
   '#Not in sync': broker => broker.behind ? tag(number(broker.behind), 'warning') : 0,
   '#Action': broker => [
     broker.running && mayOnCluster('DESCRIBE_CONFIGS') && buttonLink('Configuration', `#/broker/${broker.id}`, 'small'), ' ',
-    mayOnCluster('ALTER', 'ALTER_CONFIGS') && [broker.cordoned && button('Uncordon', () => uncordon(broker.id), 'small'), ' ',
+    mayOnCluster('ALTER', 'ALTER_CONFIGS') && [broker.cordoned && button('Uncordon', () => uncordon(broker), 'small'), ' ',
       button('Drain', () => drain(broker.id), 'small')]],
 }, '', { name: 'brokers', initial: 'Broker' });
 
@@ -86,8 +86,9 @@ const racks = all => [
 ];
 
 async function moves() {
-  const { planned, done, active, failure, replicas } = await get('moves');
-  const cancel = () => confirmChange('Cancel moves', 'All partitions that are still moving keep their old replicas.', 'cancel-moves', {});
+  const { planned, done, active, failure, replicas, basis } = await get('moves');
+  const cancel = () => ask('Cancel moves', h('p', {}, 'All partitions that are still moving keep their old replicas.'), 'Cancel moves',
+    () => post('cancel-moves', { basis })).classList.add('danger');
   return [
     failure && problem({ level: 'error', title: 'The last plan has stopped. Start it again', action: failure }),
     planned + active > 0 && h('div', { class: 'row toolbar' },
@@ -105,7 +106,7 @@ async function moves() {
 }
 
 /** @param {Plan} plan @param {string} ifEmpty */
-const preview = (plan, ifEmpty) => [
+const preview = (plan, ifEmpty) => ({ basis: plan.basis, content: [
   plan.total > 0 && h('p', {}, `${plural(plan.total, 'partition')} to change, ${bytes(plan.bytes)} to copy.`),
   report(plan, {
     Partition: move => name(move.partition),
@@ -121,11 +122,11 @@ const preview = (plan, ifEmpty) => [
     title: `${plural(plan.staying, 'replica')} cannot move`,
     action: 'Their partitions are on every other broker, have no leader, or are moving already. Add a broker, or accept fewer replicas.',
   }) : null,
-];
+] });
 
 function rebalance() {
   askWithPreview('Rebalance', h('p', {}, 'Distributes replicas, leaders, data and traffic evenly, ten partitions at a time.'), STARTED,
-    async (_, apply) => preview(await post('rebalance', { apply }), 'The cluster is balanced.'));
+    async (_, step) => preview(await post('rebalance', step), 'The cluster is balanced.'));
 }
 
 /** @param {number} broker */
@@ -133,11 +134,11 @@ function drain(broker) {
   askWithPreview(`Drain broker ${broker}`, [
     h('p', {}, 'Moves its replicas to the other brokers, and cordons it so that it gets no new ones.'),
     check('Accept fewer replicas where no other broker is left', h('input', { type: 'checkbox', name: 'fewerReplicas', value: 'true' })),
-  ], STARTED, async (values, apply) => preview(await post('drain', { ...values, broker, apply }), 'There is nothing to move.'));
+  ], STARTED, async (values, step) => preview(await post('drain', { ...values, broker, ...step }), 'There is nothing to move.'));
 }
 
-/** @param {number} broker */
-function uncordon(broker) {
+/** @param {Broker} broker */
+function uncordon({ id: broker, basis }) {
   ask(`Uncordon broker ${broker}`, h('p', {}, 'Its drain stops, and it gets new replicas again. Rebalance to move existing ones to it.'),
-    'Uncordon', () => post('uncordon', { broker }));
+    'Uncordon', () => post('uncordon', { broker, basis }));
 }

@@ -126,8 +126,8 @@ function checks(draft, workers) {
   return { settings: list.content, outcome, request, describe, validate, showFailure };
 }
 
-/** @param {string[]} groups of workers @param {ConnectorRow['connector']} [existing] */
-function openForm(groups, existing) {
+/** @param {string[]} groups of workers @param {ConnectorRow['connector']} [existing] @param {string} [basis] */
+function openForm(groups, existing, basis) {
   /** @type {Draft} */
   const draft = { config: new Map(Object.entries(existing?.config ?? {})), settings: new Map(), isNew: !existing };
   const workers = select({}, Object.fromEntries(groups.map(group => [group, group])));
@@ -149,7 +149,7 @@ function openForm(groups, existing) {
 
   async function save() {
     if (!await validate()) return;
-    await post(existing ? 'configure-connector' : 'create-connector', { ...request(), name: draft.config.get('name') });
+    await post(existing ? 'configure-connector' : 'create-connector', { ...request(), basis, name: draft.config.get('name') });
     opened.close();
   }
 
@@ -170,4 +170,4 @@ function openForm(groups, existing) {
 export const createConnector = groups => openForm(groups);
 
 /** @param {ConnectorRow} row */
-export const editConnector = ({ workers, connector }) => openForm([workers], connector);
+export const editConnector = ({ workers, connector, basis }) => openForm([workers], connector, basis);

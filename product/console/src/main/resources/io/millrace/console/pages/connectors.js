@@ -3,7 +3,7 @@ import { get, post } from './api.js';
 import { createConnector, editConnector } from './connector-form.js';
 import { h, button, card, heading, link, name, note, tag } from './dom.js';
 import { duration, number } from './format.js';
-import { ask, searchBox } from './forms.js';
+import { ask, confirmChange, searchBox } from './forms.js';
 import { live } from './live.js';
 import { problem } from './problems.js';
 import { mayOnCluster } from './session.js';
@@ -16,15 +16,24 @@ const lastError = ({ connector: { history } }) => history.lastError && h('p', { 
 const skippedRecords = ({ connector: { skipped } }) => skipped.records + skipped.deadLetters > 0
   && h('p', { class: 'note wrap' }, `Skipped records: ${number(skipped.records)}. Dead letters: ${number(skipped.deadLetters)}.`);
 
+/** @param {ConnectorRow} row */
+const target = ({ workers, connector, basis }) => ({ workers, name: connector.name, basis });
+
 /** @param {ConnectorRow} row @param {'Pause' | 'Resume' | 'Restart'} label @param {PlainChange} change @param {string} effect */
 const control = (row, label, change, effect) => button(label, () => ask(`${label} connector ${row.connector.name}`, h('p', {}, effect), label,
-  () => post(change, { workers: row.workers, name: row.connector.name })), 'small');
+  () => post(change, target(row))), 'small');
 
-/** @param {ConnectorRow} row */
-const controls = row => ['paused', 'stopped'].includes(row.verdict.state)
-  ? control(row, 'Resume', 'resume-connector', 'It continues at its offsets.')
-  : [control(row, 'Pause', 'pause-connector', 'It keeps its offsets. Retention can delete the records that wait meanwhile.'), ' ',
-    control(row, 'Restart', 'restart-connector', 'The connector and all its tasks start again from their offsets.')];
+/** A failure hides in the verdict that a connector is paused, so this looks at its parts. @param {ConnectorRow} row */
+const isResting = ({ connector }) => [connector.instance, ...connector.tasks].some(part => ['PAUSED', 'STOPPED'].includes(part.state));
+
+/** If the connector itself has failed, no part may show that it is paused. @param {ConnectorRow} row */
+const controls = row => [
+  (isResting(row) || row.connector.instance.state === 'FAILED') && control(row, 'Resume', 'resume-connector', 'It continues at its offsets.'),
+  !isResting(row) && control(row, 'Pause', 'pause-connector', 'It keeps its offsets. Retention can delete the records that wait meanwhile.'),
+  !['paused', 'stopped'].includes(row.verdict.state)
+    && control(row, 'Restart', 'restart-connector', 'The connector and all its tasks start again from their offsets.'),
+  button('Delete', () => confirmChange('Delete connector', 'delete-connector', target(row)), 'small danger'),
+].map(each => each && [each, ' ']);
 
 /** Without DESCRIBE_CONFIGS, a row has no configuration, so saving it would delete the settings. */
 const mayEdit = () => mayOnCluster('ALTER', 'DESCRIBE_CONFIGS');
@@ -53,7 +62,8 @@ export function connectors(page) {
         Connector: row => [h('a', { href: flowAddress(boxId(row)), title: 'Show its flow' }, name(row.connector.name)), hasSeveralGroups && ` (${row.workers})`,
           !row.verdict.problem && lastError(row), skippedRecords(row)],
         Type: row => row.connector.type,
-        State: ({ verdict }) => tag(verdict.state, verdict.problem ? 'error' : verdict.state === 'running' ? '' : 'warning'),
+        State: row => h('div', { class: 'tags' }, tag(row.verdict.state, row.verdict.problem ? 'error' : row.verdict.state === 'running' ? '' : 'warning'),
+          row.verdict.problem && isResting(row) && tag('paused', 'warning')),
         '#Tasks': row => `${row.runningTasks} of ${row.connector.tasks.length}`,
         '#Lag in records': row => number(row.lag < 0 ? null : row.lag),
         Group: ({ connector }) => connector.consumerGroup ? link('group', connector.consumerGroup) : '–',

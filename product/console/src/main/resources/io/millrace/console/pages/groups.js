@@ -3,7 +3,7 @@ import { get, post } from './api.js';
 import { chart } from './chart.js';
 import { h, show, button, buttonLink, card, figures, heading, link, missing, name, note, recordLink, some, tag } from './dom.js';
 import { behind, duration, groupState, lag, number, ranges, words } from './format.js';
-import { ask, askWithPreview, check, field, input, searchBox, select } from './forms.js';
+import { ask, askWithPreview, check, confirmChange, field, input, postReviewed, searchBox, select } from './forms.js';
 import { live } from './live.js';
 import { problem, unchecked } from './problems.js';
 import { session } from './session.js';
@@ -83,7 +83,7 @@ const deadLetters = letters => !letters.topic ? tag('dropped', 'warning')
 /** @param {string} group */
 async function shareSettings(group) {
   const rows = (await get('group-config', { group })).rows.filter(row => /^(share|errors)\./.test(row.key));
-  return settings(rows, values => post('configure-group', { group, ...values }));
+  return settings(rows, 'configure-group', { group });
 }
 
 /** @param {Reads['group']} group */
@@ -92,14 +92,11 @@ const stopFirst = group => group.members.length > 0 && h('p', { class: 'problem 
 /** @param {Reads['group']} group */
 function remove(group) {
   const start = isShare(group) ? 'share.auto.offset.reset' : 'auto.offset.reset';
-  ask(`Delete group ${group.id}`, [
-    stopFirst(group),
-    h('p', {}, `This deletes its offsets for good. Consumers that join it later start as ${start} says.`),
-  ], 'Delete group', async () => {
-    await post('delete-group', { group: group.id });
-    location.hash = '#/groups';
-    return true;
-  }).classList.add('danger');
+  confirmChange(`Delete group ${group.id}`, 'delete-group', { group: group.id, basis: group.basis }, {
+    label: 'Delete group',
+    fields: h('p', {}, `Consumers that join it later start as ${start} says.`),
+    done: () => { location.hash = '#/groups'; },
+  });
 }
 
 /** Offers first the topics that no member reads. @param {Reads['group']} group */
@@ -110,22 +107,23 @@ function removeOffsets(group) {
     isShare(group) && stopFirst(group),
     h('p', {}, 'Use this for a topic that the group no longer reads. Its lag there stops counting, and its offsets in other topics stay.'),
     field('Topic', h('select', { name: 'topic' }, topics.map(topic => h('option', { value: topic }, read.has(topic) ? `${topic} (members read it)` : topic)))),
-  ], 'Delete for good', values => post('delete-offsets', { group: group.id, topic: values.topic })).classList.add('danger');
+  ], 'Delete for good', ({ topic }, status, action) => postReviewed('delete-offsets', { group: group.id, basis: group.basis, topic }, status, action))
+    .classList.add('danger');
 }
 
 /** @param {Reads['group']} group */
 function redrive(group) {
   askWithPreview(`Redrive dead letters of ${group.id}`,
     h('p', {}, 'This delivers the dead letters to this group again, with a fresh count of attempts. Other groups that read the topic do not see them twice.'),
-    'The redrive has ended.', async (_, apply) => {
-      const { counts, problems } = await post('redrive', { group: group.id, apply });
-      return [table([counts], {
-        [apply ? '#Given back' : '#To give back']: row => number(row.returned),
+    'The redrive has ended.', async (_, step) => {
+      const { counts, problems, basis } = await post('redrive', { group: group.id, ...step });
+      return { basis, content: [table([counts], {
+        [step.apply ? '#Given back' : '#To give back']: row => number(row.returned),
         '#Handled before': row => number(row.skipped),
         '#Record deleted': row => number(row.deleted),
         '#Left for another redrive': row => number(row.remaining),
-      }), problems.map(text => h('p', { class: 'problem warning' }, text))];
-    });
+      }), problems.map(text => h('p', { class: 'problem warning' }, text))] };
+    }, group.basis);
 }
 
 /** @param {Reads['group']} group */
@@ -209,16 +207,17 @@ function reset(group) {
     h('fieldset', {}, h('legend', {}, 'Topics'), boxes.length > 2 && check('All topics', all), group.readableTopics.map((topic, i) => check(topic, boxes[i]))),
     unreadable.length > 0 && h('p', { class: 'problem warning' }, `You may not read these topics, so their offsets stay: ${unreadable.join(', ')}.`),
     h('div', { class: 'pairs' }, field('Continue at', to), input('Partition', 'partition', { type: 'number', min: 0, placeholder: 'All' })), value,
-  ], 'The offsets are reset.', async (values, apply) => {
+  ], 'The offsets are reset.', async (values, step) => {
     const position = values.to === 'time' ? parseTime(values.value) : values.value;
     const topic = group.readableTopics.filter(each => values[`topic:${each}`]).join('\n');
-    const request = { group: group.id, topic, partition: values.partition, to: values.to, value: position, apply };
-    return table((await post('reset-offsets', request)).partitions, {
+    const request = { group: group.id, topic, partition: values.partition, to: values.to, value: position, ...step };
+    const { partitions, basis } = await post('reset-offsets', request);
+    return { basis, content: table(partitions, {
       Topic: row => name(row.topic),
       '#Partition': row => row.partition,
       '#Before': row => number(row.before),
       '#After': row => number(row.after),
       '#Lag after': row => number(row.lag),
-    });
-  });
+    }) };
+  }, group.basis);
 }

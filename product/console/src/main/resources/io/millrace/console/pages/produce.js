@@ -1,6 +1,6 @@
 // The form that writes one record.
 import { get, post } from './api.js';
-import { h, show, note } from './dom.js';
+import { h, show, button, note } from './dom.js';
 import { reason } from './format.js';
 import { ask, check, field, input, valuesOf } from './forms.js';
 
@@ -34,12 +34,16 @@ export function produce(chosenTopic, written) {
     check('Null value: deletes the key in a compacted topic', h('input', { type: 'checkbox', name: 'tombstone' })),
     h('div', { class: 'pairs' }, parts.map(part => part.content)), subjects, advice,
     field('Headers, one per line as name: value', h('textarea', { name: 'headers' })),
-  ], 'Produce', async (_, status) => {
+  ], 'Produce', async (_, status, action) => {
     await finding; // or a quick user would send text to a topic with a schema
     const values = valuesOf(opened.getElementsByTagName('form')[0]);
-    const headers = Object.fromEntries(values.headers.split('\n').filter(line => line.trim()).map(parseHeader));
+    const headers = values.headers.split('\n').filter(line => line.trim()).map(parseHeader);
     const record = await post('produce', { ...values, key: values.key || null, value: values.tombstone ? null : values.value, headers });
-    show(status, `Written to partition ${record.partition} at offset ${record.offset}.`);
+    // The same record is written twice only on purpose.
+    const allowNext = () => { action.hidden = false; show(status); };
+    action.hidden = true;
+    opened.addEventListener('input', allowNext, { once: true });
+    show(status, h('div', { class: 'row' }, `Written to partition ${record.partition} at offset ${record.offset}.`, button('Write another', allowNext, 'small')));
     written();
   });
 }

@@ -1,3 +1,4 @@
+import { allMatches } from './all-matches.js';
 import { searchRecords } from './api.js';
 import { h, show, bar, button } from './dom.js';
 import { number, plural, reason } from './format.js';
@@ -25,6 +26,8 @@ export class RecordList {
   #run = 0;
   #scanned = 0;
   #found = 0;
+  /** Whether the search has matches that are not shown, or may have some. */
+  #isPartial = false;
 
   #status = h('p', { class: 'note', role: 'status' });
   #progress = h('span');
@@ -112,21 +115,24 @@ export class RecordList {
   }
 
   /** @param {Reads['records']} answer @param {boolean} hasNew @param {boolean} live */
-  #advance({ at, window, scanned, left, unavailable, heldBack, warning, records }, hasNew, live) {
+  #advance({ at, basis, window, scanned, left, unavailable, heldBack, warning, records }, hasNew, live) {
     const flawed = records.flatMap(record => [record.value, record.key]).find(part => part?.problem);
     if (warning || flawed) {
       show(this.#warning, warning ?? `Some records are ${flawed?.format === 'binary' ? 'shown as bytes' : 'ambiguous'}: ${flawed?.problem}`);
       this.#warning.hidden = false;
     }
-    Object.assign(this.#query, { at }, window && { window });
+    Object.assign(this.#query, { at, basis: this.#query.basis ?? basis }, window && { window });
     this.#scanned += scanned;
     const dropped = this.#found > this.#records.length;
+    const wasPartial = this.#isPartial;
+    this.#isPartial = !live && (dropped || left > 0 || unavailable > 0);
     show(this.#status, `${number(this.#found)} found, ${number(this.#scanned)} read`, left > 0 && `, ${number(left)} left`,
       dropped && `. The last ${number(ROWS_MAX)} are shown`,
       heldBack > 0 && `. An open transaction holds back newer records in ${plural(heldBack, 'partition')}`);
     show(this.#progress, !live && left > 0 && bar(this.#scanned / (this.#scanned + left), 'Progress of the search'));
     if (unavailable) this.fail(`The result is incomplete: no leader answers for ${plural(unavailable, 'partition')}.`);
     if (hasNew || !this.#records.length) this.#draw(live ? 'Waiting for new records…' : 'Searching…');
+    else if (wasPartial !== this.#isPartial) this.#drawActions();
   }
 
   #draw(ifEmpty = '') {
@@ -155,14 +161,20 @@ export class RecordList {
     } });
   }
 
-  /** Without a selection, the actions apply to all records that are shown. */
+  /** Without a selection, "Send again" takes the records that are shown, and a download takes all matches. */
   #drawActions() {
     const records = this.#selected.size ? [...this.#selected] : this.#records;
+    const query = this.#query, columns = this.#columns, needsSearch = this.#isPartial && this.#selected.size === 0;
+    const count = needsSearch ? 'all as ' : this.#selected.size || query.from === 'live' ? `${number(records.length)} as ` : '';
+    /** @param {string} format @param {(records: StoredRecord[]) => Promise<void>} save */
+    const downloadButton = (format, save) =>
+      button(`Download ${count}${format}`, () => needsSearch ? allMatches(query, save) : this.#report(save(records)), 'small');
     show(this.#actions, records.length > 0 && [
-      mayOnSomeTopic('WRITE') && button(`Send ${number(records.length)} again`, () => sendAgain(this.#query.topic, records), 'small'),
-      button('Download JSON', () => this.#report(download(this.#query, records)), 'small'),
-      button('Download CSV', () => this.#report(downloadCsv(this.#query, records, this.#columns)), 'small'),
-    ], button('Copy as command', () => showCommands(this.#query, this.#columns), 'small'));
+      needsSearch && button('Select shown', () => { this.#selected = new Set(this.#records); this.#draw(); }, 'small'),
+      mayOnSomeTopic('WRITE') && button(`Send ${number(records.length)} again`, () => sendAgain(query.topic, records, query.basis), 'small'),
+      downloadButton('JSON', all => download(query, all)),
+      downloadButton('CSV', all => downloadCsv(query, all, columns)),
+    ], button('Copy as command', () => showCommands(query, columns), 'small'));
   }
 
   /** @param {Promise<void>} action */

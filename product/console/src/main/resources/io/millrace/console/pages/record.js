@@ -67,7 +67,7 @@ export async function details(query, listed) {
       Header: header => header.key,
       Value: header => h('div', { class: 'wrap mono' }, header.value?.text ?? preview(header.value)),
     }),
-    h('div', { class: 'row actions' }, mayOnSomeTopic('WRITE') && button('Send again', () => { opened.close(); sendAgain(topic, [record]); }),
+    h('div', { class: 'row actions' }, mayOnSomeTopic('WRITE') && button('Send again', () => { opened.close(); sendAgain(topic, [record], query.basis); }),
       button('Download', () => saveJson(topic, [record])), button('Close', () => { opened.close(); })));
   opened.classList.add('wide');
 }

@@ -8,7 +8,7 @@ import { problem } from './problems.js';
 /** @type {Values} */
 export const FORMATS = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
 
-/** @param {SchemaText & Registration} [base] the version from which the new one starts */
+/** @param {SchemaText & Registration & Based} [base] the version from which the new one starts */
 export function registerSchema(base) {
   const type = select({ name: 'type' }, FORMATS);
   type.value = base?.type ?? 'AVRO';
@@ -20,7 +20,8 @@ export function registerSchema(base) {
     h('div', { class: 'pairs' }, input('Subject', 'subject', { required: true, value: base?.subject, placeholder: 'orders-value' }), field('Format', type)),
     field('Schema', schema),
     field('References, one per line as NAME=SUBJECT:VERSION', references),
-  ], 'Check', async (values, status, action) => {
+  ], 'Check', async (entered, status, action) => {
+    const values = { ...entered, subject: entered.subject, basis: entered.subject === base?.subject ? base.basis : undefined };
     if (action.textContent === 'Register') {
       await post('register-schema', values);
       location.hash = addressOf('subject', values.subject);

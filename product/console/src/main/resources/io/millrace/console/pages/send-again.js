@@ -36,8 +36,8 @@ function splitKey(records) {
   return undefined;
 }
 
-/** After a failure, the next press continues with the records that were not sent. @param {string} topic @param {StoredRecord[]} records */
-export function sendAgain(topic, records) {
+/** After a failure, the next press continues with the records that were not sent. @param {string} topic @param {StoredRecord[]} records @param {string} basis */
+export function sendAgain(topic, records, basis) {
   const positions = records.toSorted((a, b) => a.offset - b.offset).map(position), split = splitKey(records);
   const origins = headerValues(records, ORIGIN_HEADERS), [group] = headerValues(records, ['__dlq.errors.group']);
   const empty = origins.length && records.filter(record => !record.key && !record.value).length;
@@ -51,7 +51,7 @@ export function sendAgain(topic, records) {
       h('a', { href: addressOf('group', group) }, `the page of ${group}`), '.'),
   ], 'Send', async ({ target }, status, action) => {
     while (sent < positions.length && status.isConnected) {
-      const answer = await post('send-again', { topic, target, splitKey: split, records: positions.slice(sent, sent + COPIES_PER_REQUEST).join() });
+      const answer = await post('send-again', { topic, basis, target, splitKey: split, records: positions.slice(sent, sent + COPIES_PER_REQUEST).join() });
       sent += answer.sent;
       const progress = `Sent ${sent} of ${positions.length} to ${target}.`;
       if (answer.failure && !answer.throttled) throw new Error(`${progress} ${answer.failure}`);

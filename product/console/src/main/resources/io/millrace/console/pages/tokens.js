@@ -30,6 +30,11 @@ export function forgetLogin() {
   localStorage.removeItem(RENEWAL);
 }
 
+/** Reports that another tab has logged in or out. A renewal is neither. @param {() => void} listener */
+export const onLoginElsewhere = listener => addEventListener('storage', ({ key, oldValue, newValue }) => {
+  if (key === null || (key === TOKEN && (oldValue === null || newValue === null))) listener();
+});
+
 /** @type {Promise<void> | null} */
 let renewing = null;
 

@@ -1,9 +1,9 @@
 import { IDENTITY } from './activity.js';
 import { addressOf, flowAddress, kept } from './address.js';
-import { get, post } from './api.js';
+import { get } from './api.js';
 import { h, show, button, buttonLink, card, figures, heading, link, missing, note, tag } from './dom.js';
 import { brokerNames, bytes, duration, number, rate, recordCount } from './format.js';
-import { ask, check, input } from './forms.js';
+import { ask, check, confirmChange, input, postReviewed } from './forms.js';
 import { live } from './live.js';
 import { topicSubjects } from './schemas.js';
 import { mayOnCluster } from './session.js';
@@ -25,8 +25,8 @@ export function topic(page) {
       const may = (/** @type {Operation} */ operation) => described.allowed.includes(operation);
       show(actions, may('READ') && buttonLink('Read messages', addressOf('messages', name), 'primary'),
         buttonLink('Show flow', flowAddress(`topic:${name}`)),
-        may('DELETE') && button('Purge', () => destroy(name, 'Purge', 0), 'danger'),
-        (may('DELETE') || mayOnCluster('DELETE')) && button('Delete', () => destroy(name, 'Delete', described.undeleteMs), 'danger'));
+        may('DELETE') && button('Purge', () => purge(described), 'danger'),
+        (may('DELETE') || mayOnCluster('DELETE')) && button('Delete', () => remove(described), 'danger'));
       if (may('READ') && !writing.hasChildNodes()) show(writing, card('Writers', live(page, () => writers(name)), note('Since the brokers started')));
       if (may('DESCRIBE_CONFIGS') && !configuring.hasChildNodes()) {
         show(configuring, card('Configuration', live(page, () => configuration(name, allKeys.checked)), check('All keys', allKeys)));
@@ -90,27 +90,24 @@ async function writers(topic) {
 /** @param {string} topic @param {boolean} all */
 async function configuration(topic, all) {
   const rows = (await get('topic-config', { topic })).rows.filter(row => all || row.own || USUAL_KEYS.includes(row.key));
-  return settings(rows, values => post('configure-topic', { topic, ...values }));
+  return settings(rows, 'configure-topic', { topic });
 }
 
-/** @param {Topic} topic */
-function addPartitions({ name, partitions }) {
-  ask('Add partitions', [
-    h('p', {}, 'Records with a key go to other partitions afterwards. The number can never be lowered.'),
-    input('Number of partitions', 'partitions', { type: 'number', required: true, min: partitions + 1, value: partitions + 1 }),
-  ], 'Add', values => post('add-partitions', { topic: name, ...values }));
+/** @param {Reads['topic']} topic */
+function addPartitions({ name, partitions, basis }) {
+  ask('Add partitions', input('Number of partitions', 'partitions', { type: 'number', required: true, min: partitions + 1, value: partitions + 1 }),
+    'Add', (values, status, action) => postReviewed('add-partitions', { topic: name, basis, ...values }, status, action));
 }
 
-/** @param {string} topic @param {'Purge' | 'Delete'} verb @param {number} undeleteMs 0 if it cannot be undone */
-function destroy(topic, verb, undeleteMs) {
-  const purge = verb === 'Purge';
-  ask(`${verb} topic`, [
-    h('p', {}, purge ? `This deletes all records of ${topic}. The topic and its configuration stay.` : `This deletes ${topic} with all its records.`),
-    undeleteMs > 0 ? h('p', {}, `To undo it within ${duration(undeleteMs)}, run `, h('code', {}, `millrace topic undelete ${topic}`), '.') : [],
-    input('Enter its name to confirm', 'confirm'),
-  ], undeleteMs > 0 ? 'Delete topic' : `${verb} for good`, async values => {
-    await post(purge ? 'purge-topic' : 'delete-topic', { topic, ...values });
-    if (!purge) location.hash = '#/topics';
-    return true;
-  }).classList.add('danger');
-}
+const nameField = () => input('Enter its name to confirm', 'confirm');
+
+/** @param {Reads['topic']} topic */
+const purge = ({ name, basis }) => confirmChange('Purge topic', 'purge-topic', { topic: name, basis },
+  { label: 'Purge for good', fields: [h('p', {}, 'The topic and its configuration stay.'), nameField()] });
+
+/** @param {Reads['topic']} topic */
+const remove = ({ name, basis, undeleteMs }) => confirmChange('Delete topic', 'delete-topic', { topic: name, basis }, {
+  label: undeleteMs > 0 ? 'Delete topic' : 'Delete for good',
+  fields: [undeleteMs > 0 && h('p', {}, `For ${duration(undeleteMs)}, you can restore it on the Topics page.`), nameField()],
+  done: () => { location.hash = '#/topics'; },
+});

@@ -1,5 +1,6 @@
 import { kept } from './address.js';
 import { get, post } from './api.js';
+import { deletedTopics } from './deleted-topics.js';
 import { h, button, card, heading, link, missing, note, some, tag } from './dom.js';
 import { bytes, number, plural, rate, recordCount } from './format.js';
 import { ask, check, field, input, searchBox, select } from './forms.js';
@@ -43,7 +44,8 @@ export function topics(page) {
     ];
   });
   const mayCreate = mayOnCluster('CREATE') || mayOnSomeTopic('CREATE');
-  return [heading('Topics', check('Internal topics', internal), search, mayCreate && button('Create topic', create, 'primary')), card('', list)];
+  return [heading('Topics', check('Internal topics', internal), search, mayCreate && button('Create topic', create, 'primary')), card('', list),
+    live(page, () => deletedTopics(search.value))];
 }
 
 function create() {

@@ -17,15 +17,23 @@ public final class ConfigRemovals {
     private ConfigRemovals() {}
 
     /** Whether a new value of a topic's or broker's key can lose records, depending on the old one. An empty value is the default. */
-    public static boolean canLoseRecords(String key, Optional<String> after) {
+    static boolean canLoseRecords(String key, Optional<String> after) {
+        return RESTORE_TIMES.contains(key)
+                || ofAnyKey(key, Optional.empty(), after).isPresent();
+    }
+
+    /** As {@link #of}, also for the keys of brokers. */
+    static Optional<String> ofAnyKey(String key, Optional<String> before, Optional<String> after) {
+        if (RESTORE_TIMES.contains(key)) {
+            return of(TopicConfig.RETENTION_MS_CONFIG, before, after).map(_ -> "records that can still be restored");
+        }
         String topicKey = TopicConfigs.catalogue().keys().stream()
                 .filter(each -> each.brokerKeys().stream()
                         .anyMatch(synonym -> synonym.name().equals(key)))
                 .map(ConfigKey::name)
                 .findFirst()
                 .orElse(key);
-        return RESTORE_TIMES.contains(key)
-                || of(topicKey, Optional.empty(), after).isPresent();
+        return of(topicKey, before, after);
     }
 
     /** Returns what a change removes. An empty value is a default that the user may not read, and counts as the worst one. */

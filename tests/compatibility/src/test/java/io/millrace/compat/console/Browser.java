@@ -158,6 +158,36 @@ final class Browser implements AutoCloseable {
                 .until(() -> loaded.contains(navigation.path("loaderId").asText()));
     }
 
+    /** For a broker of the test that has issued its own certificate. */
+    void acceptAnyCertificate() {
+        send("Security.setIgnoreCertificateErrors", "", Map.of("ignore", true));
+    }
+
+    /** The text of the dialog in front, or else of the page. */
+    String text() {
+        return evaluate("(document.querySelector('dialog[open]') ?? document.body).innerText")
+                .asText();
+    }
+
+    /** Presses the button in the row of a table that has a text. */
+    void pressInRow(String text, String label) {
+        act("""
+                [...place.querySelectorAll('tr')].filter(row => [...row.cells].some(cell => cell.innerText.split('\\n')[0].trim() === %s))
+                  .flatMap(row => [...row.querySelectorAll('button')]).filter(each => each.textContent === %s)""".formatted(quoted(text), quoted(label)), "found.click();");
+    }
+
+    /** Sends the second half of a double click to the button of a form, as soon as that is enabled. */
+    void clickAgain() {
+        act(
+                "[...place.querySelectorAll('button.primary')]",
+                "found.dispatchEvent(new MouseEvent('click', { detail: 2, bubbles: true, cancelable: true }));");
+    }
+
+    /** Waits until no dialog is open. */
+    void awaitClosed() {
+        awaitScript("return place === document.body;");
+    }
+
     void downloadTo(Path folder) {
         send("Browser.setDownloadBehavior", "", Map.of("behavior", "allow", "downloadPath", folder.toString()));
     }
@@ -165,7 +195,9 @@ final class Browser implements AutoCloseable {
     /** Evaluates JavaScript in the page. */
     JsonNode evaluate(String script) {
         JsonNode result = send(
-                "Runtime.evaluate", session, Map.of("expression", script, "awaitPromise", true, "returnByValue", true));
+                "Runtime.evaluate",
+                session,
+                Map.of("expression", script, "awaitPromise", true, "returnByValue", true, "userGesture", true));
         if (result.has("exceptionDetails")) {
             throw new IllegalStateException(script + ": " + result.get("exceptionDetails"));
         }

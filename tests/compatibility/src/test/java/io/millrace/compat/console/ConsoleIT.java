@@ -149,7 +149,7 @@ class ConsoleIT {
                 .isEqualTo("made-,Size,staging · Topics · Millrace");
         browser.press("made-here");
         browser.press("Delete");
-        browser.awaitText("millrace topic undelete made-here");
+        browser.awaitText("you can restore it on the Topics page");
         browser.enter("Enter its name to confirm", "made-here");
         browser.press("Delete topic");
         browser.awaitText("Create topic");
@@ -235,6 +235,8 @@ class ConsoleIT {
             browser.open(address + "#/group/readers");
             browser.press("Delete offsets");
             browser.press("Delete for good");
+            browser.awaitText(partition + " at offset 0");
+            browser.press("Confirm");
             browser.awaitText("The group has not committed offsets");
             consumer.commitSync(Map.of(partition, new OffsetAndMetadata(1)));
             browser.press("Delete");

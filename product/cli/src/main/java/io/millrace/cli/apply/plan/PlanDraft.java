@@ -1,5 +1,6 @@
 package io.millrace.cli.apply.plan;
 
+import io.millrace.insight.change.NewNames;
 import io.millrace.security.acl.AclPatterns;
 import io.millrace.security.acl.InvisibleCharacters;
 import java.util.ArrayList;
@@ -10,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 
 /** Gives the planners both states, and collects their results. */
@@ -54,11 +54,16 @@ final class PlanDraft {
     private static Optional<String> refusal(ResourceId id, ChangeRequest creation) {
         return switch (creation) {
             case ChangeRequest.AddAcl(AclBinding acl) -> AclPatterns.refusal(acl);
-            case ChangeRequest.AddMember(String user) -> InvisibleCharacters.problem(Stream.of(id.name(), user));
+            case ChangeRequest.AddMember(String user) ->
+                InvisibleCharacters.problem(id.name()).or(() -> NewNames.memberRefusal(user));
             case ChangeRequest.ConfigureQuota quota ->
-                InvisibleCharacters.problem(
-                        quota.entity().entries().values().stream().flatMap(Stream::ofNullable));
-            default -> InvisibleCharacters.problem(id.name());
+                NewNames.quotaRefusal(quota.entity().entries());
+            default ->
+                switch (id.section()) {
+                    case USERS -> NewNames.userRefusal(id.name());
+                    case SCHEMAS, CONNECTORS -> NewNames.plainRefusal(id.name());
+                    default -> InvisibleCharacters.problem(id.name());
+                };
         };
     }
 

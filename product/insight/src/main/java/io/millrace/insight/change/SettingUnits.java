@@ -1,18 +1,16 @@
-package io.millrace.cli.topic;
+package io.millrace.insight.change;
 
-import io.millrace.cli.command.CliException;
-import io.millrace.insight.change.SettingText;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Lets the settings in options have the units that a file of {@code apply} can have, such as retention.ms=7d. */
+/** Lets the settings in options and forms have the units that a file of {@code apply} can have, such as retention.ms=7d. */
 public final class SettingUnits {
     private SettingUnits() {}
 
     /**
      * Converts the times and sizes to plain numbers. Other settings stay as they are.
      *
-     * @throws CliException for an invalid time or size
+     * @throws InvalidChangeException for an invalid time or size
      */
     public static Map<String, String> resolve(Map<String, String> settings) {
         Map<String, String> plain = new LinkedHashMap<>(settings);
@@ -27,7 +25,7 @@ public final class SettingUnits {
         try {
             return SettingText.parse(key, value);
         } catch (IllegalArgumentException e) {
-            throw CliException.usage(key + " takes " + e.getMessage() + ", not '" + value + "'.", e);
+            throw new InvalidChangeException(key + " takes " + e.getMessage() + ", not '" + value + "'.", e);
         }
     }
 }

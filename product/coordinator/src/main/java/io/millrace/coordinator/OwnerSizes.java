@@ -10,7 +10,7 @@ public final class OwnerSizes {
     private final Map<String, Long> bytes = new HashMap<>();
     private final Map<String, Total> totals = new HashMap<>();
 
-    /** The lengths of these prefixes. There are far fewer of them than teams. */
+    /** The lengths of these prefixes. There are far fewer lengths than prefixes. */
     private final BitSet lengths = new BitSet();
 
     public record Total(long names, long bytes) {

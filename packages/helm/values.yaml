@@ -185,6 +185,7 @@ apply:
 # --- A standby
 
 # A job makes a cluster without topics the standby of a primary. It leaves a promoted cluster as it is.
+# The primary must reach this cluster too, which from another Kubernetes cluster needs external. Otherwise the job fails.
 standby:
   # HOST:PORT of a broker of the primary.
   from: ''

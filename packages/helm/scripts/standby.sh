@@ -11,4 +11,8 @@ if [[ $status = *'"state":"none"'* && -n $topics ]]; then
   echo "This cluster has topics and is no standby, so it stays as it is. Remove standby.from from the values, or run 'millrace standby create' yourself."
   exit
 fi
+if [[ $status = *'"state":"promoting"'* ]]; then
+  echo "This cluster is being promoted, so it stays as it is. Remove standby.from from the values."
+  exit
+fi
 millrace standby create "$@" --timeout 60

@@ -275,7 +275,12 @@ class HelmTemplatesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"none, '', 0, true", "following, orders, 0, true", "stopped, orders, 1, true", "none, orders, 0, false"
+    @CsvSource({
+        "none, '', 0, true",
+        "following, orders, 0, true",
+        "stopped, orders, 1, true",
+        "promoting, orders, 0, false",
+        "none, orders, 0, false"
     })
     void jobOfAStandbyLeavesAPromotedClusterAsItIs(String state, String topics, int exitCode, boolean creates)
             throws Exception {

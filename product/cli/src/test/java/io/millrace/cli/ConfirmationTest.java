@@ -43,7 +43,7 @@ class ConfirmationTest {
             config list, config get, config check, transaction list, transaction describe,
             cluster status, cluster clients, cluster disks, cluster changes, cluster verify, cluster add, cluster key,
             cluster maintenance, cluster safe-to-stop, user create, user list, user groups, acl add, acl list, acl check,
-            quota set, quota list, quota remove, standby status, log dump, log tail, log verify,
+            quota set, quota list, quota remove, standby status, standby trust, log dump, log tail, log verify,
             bench, bench produce, bench consume, bench latency, connect plugin add, connect plugin list,
             connector create, connector list, connector describe, connector offsets, connector pause, connector stop,
             connector resume, connector restart, context set, context use, context list""");

@@ -16,6 +16,7 @@ import io.millrace.metadata.standby.CopyLimits;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.CopyProgress;
 import io.millrace.metadata.standby.CopyRow;
+import io.millrace.metadata.standby.FailoverCluster;
 import io.millrace.metadata.standby.InheritedKeys;
 import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.StandbyLink;
@@ -94,6 +95,10 @@ public final class StateParts {
     /** In a copy, the user that copies the group's configuration directs the dead letters. */
     public static final StatePart<String, DeadLetterLogin> DEAD_LETTER_USERS =
             part(13, "dead-letter users", GROUP, DeadLetterLogin.class, IN_NO_COPY);
+
+    /** On a primary and on its standby: the other one, for client files. Level 11 has no such part. */
+    public static final StatePart<Single, FailoverCluster> FAILOVER_CLUSTER =
+            part(19, "failover cluster", CLUSTER, FailoverCluster.class, IN_NO_COPY);
 
     /** Makes this cluster a standby. Only {@link MetadataCommand.ChangeStandby} changes it. */
     public static final StatePart<Single, StandbyLink> STANDBY_LINK =

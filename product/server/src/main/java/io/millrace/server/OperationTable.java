@@ -45,6 +45,8 @@ import io.millrace.server.StartupStages.Brokers;
 import io.millrace.server.StartupStages.Extensions;
 import io.millrace.server.StartupStages.Metadata;
 import io.millrace.server.settings.HandlerSettings;
+import io.millrace.standby.clients.DescribeFailoverOperation;
+import io.millrace.standby.clients.SetFailoverClusterOperation;
 import io.millrace.storage.LogStore.RetentionHold;
 import io.millrace.teams.DescribeTeamsOperation;
 import io.millrace.teams.ExpireTransactionalIdsOperation;
@@ -83,6 +85,7 @@ final class OperationTable {
         all.add(new ListConnectorClassesOperation(workers));
         all.add(CheckConnectorOperation.validation(workers));
         all.add(CheckConnectorOperation.comparison(workers));
+        all.add(new DescribeFailoverOperation(log));
         all.add(new DescribeLoginOperation(log));
         all.add(new DescribeMovesOperation(log));
         all.add(new DescribeRecordTimesOperation(log, metadata.config()));
@@ -103,6 +106,7 @@ final class OperationTable {
         all.add(new RedriveOperation(shares.states(), shares.requests(), shares.latest()));
         all.add(new RegistryOperation(extensions.registry()));
         all.add(new ResetOffsetsOperation(log, services.components().groups()));
+        all.add(new SetFailoverClusterOperation());
         all.add(new SettleRecordsOperation(shares.requests()));
         all.add(new ShareCountsOperation(shares.states(), shares.requests(), shares.latest()));
         all.add(new StartQueueOperation(services.components().groups(), shares.states()));

@@ -184,6 +184,7 @@ final class RouteCases {
 
     private void addOperations() {
         for (String name : words("""
+                DescribeFailover SetFailoverCluster
                 AdoptTopic CancelMoves DescribeMoves DiscardUnknownLogs FreeDeletedTopic GiveUpOffsets SetMaintenance RequestMoves AppendMoves PinTopic
                 UndeleteTopic AwaitRecords ListDeadLetters RedriveDeadLetters SettleRecords StartQueue CountDeadLetters CountShareRecords
                 ListUnfinishedJobs FindGivenUpJobs AlterUserGroups DescribeUserGroups CheckPasswords DescribeTeams ExpireTransactionalIds

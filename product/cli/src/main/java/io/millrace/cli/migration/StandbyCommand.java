@@ -7,7 +7,12 @@ import picocli.CommandLine.Command;
 @Command(
         name = "standby",
         header = "Keep this cluster a copy of another, and take over from it.",
-        subcommands = {StandbyCreateCommand.class, StandbyStatusCommand.class, StandbyPromoteCommand.class},
+        subcommands = {
+            StandbyCreateCommand.class,
+            StandbyStatusCommand.class,
+            StandbyPromoteCommand.class,
+            StandbyTrustCommand.class
+        },
         footer = """
             Run these commands against the standby. Its brokers do the copying.
 

@@ -28,7 +28,6 @@ import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.config.SslConfigs;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,6 +37,8 @@ import picocli.CommandLine.Option;
 @Command(name = "create", header = "Make this cluster the standby of a primary.", description = """
         Its brokers then copy topics and the offsets of groups, and the copied topics are read-only. Without --topic they also
         copy users, ACLs, quotas and dynamic configuration.
+
+        First the brokers of both clusters try to reach each other, because the primary follows this cluster after a switch.
 
         The brokers keep the logins of this command for both clusters, so both must be those of super users. Run it again to
         change them. Options that you leave out then stay as they are.\
@@ -74,6 +75,12 @@ final class StandbyCreateCommand extends StandbySubcommand {
                     "For a former primary: put aside the records that the promoted cluster lacks, and copy only the rest.")
     boolean rewinds;
 
+    @Option(
+            names = "--one-way",
+            description =
+                    "Do not try the link. If the primary cannot reach this cluster, only 'promote --force' works.")
+    boolean isOneWay;
+
     @Mixin
     Confirmation confirmation = new Confirmation();
 
@@ -93,6 +100,14 @@ final class StandbyCreateCommand extends StandbySubcommand {
             topics.selection().select(described.topics().keySet());
             Primary own = admin.call(DescribePrimaryCall.TYPE, DescribePrimaryCall.Request.OF_COMMAND);
             requireDirection(own, described);
+            var here = new LinkProof.End(
+                    admin,
+                    own.clusterId(),
+                    PortableSettings.of(
+                            properties,
+                            AdminResponses.await(admin.describeCluster().nodes())));
+            var there = new LinkProof.End(primary, described.clusterId(), PortableSettings.of(ofPrimary, brokers));
+            Map<String, String> wayBack = isOneWay ? here.settings() : LinkProof.wayBack(here, there, this::warn);
             if (rewinds) {
                 showRewind(admin, described);
             }
@@ -104,10 +119,8 @@ final class StandbyCreateCommand extends StandbySubcommand {
             }
             var link = new StandbyLink(
                     described.clusterId(),
-                    PortableSettings.of(ofPrimary, brokers),
-                    PortableSettings.of(
-                            properties,
-                            AdminResponses.await(admin.describeCluster().nodes())),
+                    there.settings(),
+                    wayBack,
                     topics.included,
                     topics.excluded,
                     keepMs,
@@ -115,14 +128,18 @@ final class StandbyCreateCommand extends StandbySubcommand {
                     StandbyLink.Phase.FOLLOWING);
             Settings settings =
                     admin.call(CreateStandbyCall.TYPE, new CreateStandbyCall.Request(link, List.of(), omitted));
-            warnOfOtherAuthority(link);
+            PairedClients.introduce(admin, own.clusterId(), primary, link).forEach(this::warn);
+            PairedClients.passwords(link, settings.included().isEmpty(), described.users())
+                    .forEach(this::warn);
             printResult(
                     "This cluster is now the standby of " + link.primaryAddress() + ". " + describe(settings)
                             + " 'millrace standby status' shows its progress.",
                     "primaryId",
                     link.primaryId(),
                     "primaryAddress",
-                    link.primaryAddress());
+                    link.primaryAddress(),
+                    "standbyAddress",
+                    PairedClients.addresses(wayBack));
         }
         return ExitCode.DONE;
     }
@@ -171,17 +188,6 @@ final class StandbyCreateCommand extends StandbySubcommand {
                     && each.getValue().promotedFrom().equals(before.id())
                     && each.getValue().leaderEpoch() > before.leaderEpoch();
         });
-    }
-
-    private void warnOfOtherAuthority(StandbyLink link) {
-        String key = SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG;
-        if (!link.primary()
-                .getOrDefault(key, "")
-                .strip()
-                .equals(link.own().getOrDefault(key, "").strip())) {
-            warn(
-                    "The two clusters have different certificate authorities. Clients must trust both, or they cannot connect after a promotion.");
-        }
     }
 
     private long keepMs() {

@@ -1,9 +1,13 @@
 package io.millrace.cli.user;
 
+import io.millrace.api.standby.FailoverCalls;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.PropertiesFile;
+import io.millrace.client.ClusterAdmin;
+import io.millrace.metadata.standby.FailoverCluster;
+import io.millrace.protocol.operation.OperationType;
 import io.millrace.security.ClientFile;
 import io.millrace.security.OwnerOnlyFile;
 import io.millrace.security.sasl.SaslExchange;
@@ -19,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.Node;
@@ -67,13 +72,25 @@ record UserFile(Path file, String user, ClientOptions client) {
                 .sorted(Comparator.comparingInt(Node::id))
                 .map(node -> Utils.formatAddress(node.host(), node.port()))
                 .toList();
+        Optional<FailoverCluster> other = ClusterAdmin.operations(admin)
+                .find(FailoverCalls.DESCRIBE, new OperationType.Empty())
+                .flatMap(FailoverCalls.Description::other);
         try {
             String old = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
             String bootstrap = ClientFileUpdates.bootstrapReplacing(old, running);
-            OwnerOnlyFile.write(pending(), contents(password).text(bootstrap));
+            String text = contents(password).text(other.map(UserFile::comment).orElse("") + bootstrap);
+            Optional<String> certificates = other.flatMap(FailoverCluster::certificates);
+            OwnerOnlyFile.write(
+                    pending(), certificates.isPresent() ? ClientFile.alsoTrusting(text, certificates.get()) : text);
         } catch (IOException e) {
             throw CliException.failed("Cannot write " + file + ": " + e + ". Nothing was changed.", e);
         }
+    }
+
+    /** A client that had both clusters in {@code bootstrap.servers} would pick one at random. */
+    private static String comment(FailoverCluster other) {
+        return "# After a promotion, use the other cluster: "
+                + ClientFile.bootstrapLine(Stream.of(other.addresses().split(",", -1))) + '\n';
     }
 
     void commit() {

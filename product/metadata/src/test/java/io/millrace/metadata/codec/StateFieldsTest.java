@@ -37,6 +37,7 @@ class StateFieldsTest {
                         "11 String Integer",
                         "12 String (List<(int int)>)",
                         "13 String (String String)",
+                        "19 () (String String Optional<String>)",
                         "20 () (String Map<String String> Map<String String> List<String> List<String> long boolean"
                                 + " FOLLOWING|SWITCHING|STOPPED|FORCED|PROMOTED)",
                         "21 () (String long long List<Long> long)",

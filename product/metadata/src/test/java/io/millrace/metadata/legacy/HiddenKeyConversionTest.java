@@ -13,7 +13,6 @@ import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.RandomCommands;
 import io.millrace.metadata.RandomState;
-import io.millrace.metadata.StateParts;
 import io.millrace.metadata.TestSeed;
 import io.millrace.metadata.codec.CommandCodec;
 import io.millrace.metadata.codec.ImageCodec;

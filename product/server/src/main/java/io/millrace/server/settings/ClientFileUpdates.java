@@ -5,6 +5,8 @@ import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.StateParts;
+import io.millrace.metadata.standby.FailoverCluster;
 import io.millrace.security.ClientFile;
 import io.millrace.security.OwnerOnlyFile;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the addresses in the client file of the first user up to date, so that it works while one broker is down. Changes only the
- * line after a comment that announces this. Called on the metadata log's thread; writes on another one.
+ * Keeps the client file of the first user up to date: its addresses, so that it works while one broker is down, and its trust in the other
+ * cluster of a pair. Changes only a file with a comment that announces updates. Called on the metadata log's thread; writes on another one.
  */
 public final class ClientFileUpdates implements MetadataLog.ImageListener {
     private static final Logger LOG = LoggerFactory.getLogger(ClientFileUpdates.class);
@@ -35,6 +38,7 @@ public final class ClientFileUpdates implements MetadataLog.ImageListener {
     private final Endpoint own;
     private final Executor blocking;
     private volatile String latest = "";
+    private volatile Optional<String> otherCertificates = Optional.empty();
 
     /** @param own this broker's address of the listener that the file is for */
     public ClientFileUpdates(Path file, Endpoint own, Executor blocking) {
@@ -68,12 +72,13 @@ public final class ClientFileUpdates implements MetadataLog.ImageListener {
 
     @Override
     public void changed(ClusterImage before, ClusterImage after, ImageDelta delta) {
-        if (latest.isEmpty() || !delta.brokers().isEmpty()) {
-            String bootstrap = bootstrap(own, after);
-            if (!bootstrap.equals(latest)) {
-                latest = bootstrap;
-                blocking.execute(this::update);
-            }
+        String bootstrap = latest.isEmpty() || !delta.brokers().isEmpty() ? bootstrap(own, after) : latest;
+        Optional<String> certificates =
+                after.state().get(StateParts.FAILOVER_CLUSTER).flatMap(FailoverCluster::certificates);
+        if (!bootstrap.equals(latest) || !certificates.equals(otherCertificates)) {
+            latest = bootstrap;
+            otherCertificates = certificates;
+            blocking.execute(this::update);
         }
     }
 
@@ -82,17 +87,26 @@ public final class ClientFileUpdates implements MetadataLog.ImageListener {
         if (!Files.exists(file)) {
             return;
         }
+        edit(
+                "the addresses of the brokers",
+                text -> MARKED.matcher(text).replaceFirst(Matcher.quoteReplacement(latest)));
+        otherCertificates.ifPresent(certificates ->
+                edit("the authority of the other cluster", text -> ClientFile.alsoTrusting(text, certificates)));
+    }
+
+    private interface Edit {
+        String apply(String text) throws IOException;
+    }
+
+    private void edit(String addition, Edit edit) {
         try {
             String text = Files.readString(file);
-            String updated = MARKED.matcher(text).replaceFirst(Matcher.quoteReplacement(latest));
+            String updated = text.contains(MARK) ? edit.apply(text) : text;
             if (!updated.equals(text)) {
                 OwnerOnlyFile.write(file, updated);
             }
         } catch (IOException e) {
-            LOG.warn(
-                    "Cannot update bootstrap.servers in {}: {}. Add the addresses of the brokers yourself",
-                    file,
-                    e.toString());
+            LOG.warn("Cannot update {}: {}. Add {} yourself", file, e.toString(), addition);
         }
     }
 }

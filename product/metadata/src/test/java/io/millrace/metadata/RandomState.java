@@ -25,12 +25,14 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** Adds changes of all {@link StateParts}, deletions and restorations to {@link RandomCommands}. Values follow from the declared types. */
+/** Adds changes of {@link StateParts}, deletions and restorations to {@link RandomCommands}. Values follow from the declared types. */
 public final class RandomState {
     private final Random random;
     private final RandomCommands others;
+    private final List<StatePart<?, ?>> parts;
 
-    public RandomState(long seed) {
+    public RandomState(long seed, List<StatePart<?, ?>> parts) {
+        this.parts = parts;
         random = new Random(seed);
         others = new RandomCommands(random.nextLong());
     }
@@ -39,7 +41,7 @@ public final class RandomState {
         List<String> topics = image.topics().keySet().stream().sorted().toList();
         String topic = topics.isEmpty() || random.nextInt(20) == 0 ? "none" : pick(topics);
         return switch (random.nextInt(12)) {
-            case 0, 1, 2, 3 -> new ChangeState(change(pick(StateParts.all()), topic));
+            case 0, 1, 2, 3 -> new ChangeState(change(pick(parts), topic));
             // The limit is that of a few topics, so the size of their state decides which ones are discarded.
             case 4 ->
                 new KeepDeletedTopic(
@@ -62,7 +64,7 @@ public final class RandomState {
     private MetadataCommand withState(MetadataCommand command, String topic) {
         if (command instanceof CreateTopic create) {
             ClusterState state = ClusterState.EMPTY
-                    .with(StateParts.all().stream()
+                    .with(parts.stream()
                             .filter(_ -> random.nextBoolean())
                             .map(part -> change(part, create.name()))
                             .toList())
@@ -70,7 +72,7 @@ public final class RandomState {
             return new CreateTopic(create.name(), create.id(), create.assignment(), create.configs(), state);
         }
         if (command instanceof ChangeConfigs change && random.nextBoolean()) {
-            return new ChangeConfigs(change.changes(), List.of(change(pick(StateParts.all()), topic)));
+            return new ChangeConfigs(change.changes(), List.of(change(pick(parts), topic)));
         }
         return command instanceof AlterReassignments alter
                 ? new AlterReassignments(alter.targets(), true, random.nextBoolean())

@@ -37,6 +37,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HiddenKeyConversionTest {
     private static final int OLD = FeatureLevel.TYPED_STATE - 1;
 
+    /** Later parts exist only at the new level. */
+    private static final List<StatePart<?, ?>> OLD_PARTS =
+            HiddenKeys.ALL.stream().<StatePart<?, ?>>map(HiddenKey::part).toList();
+
     private static ClusterImage created(int level) {
         return apply(
                 apply(ClusterImage.EMPTY, new CreateCluster(new Uuid(7, 7), level)),
@@ -60,7 +64,7 @@ class HiddenKeyConversionTest {
     @ValueSource(ints = {OLD, FeatureLevel.TYPED_STATE})
     void commandsAndImagesAreTheSameInBothFormats(int level) {
         long seed = TestSeed.next();
-        var commands = new RandomState(seed);
+        var commands = new RandomState(seed, OLD_PARTS);
         Set<StatePart<?, ?>> used = new HashSet<>();
         ClusterImage image = created(level);
         for (int i = 0; i < 1_000; i++) {
@@ -73,13 +77,13 @@ class HiddenKeyConversionTest {
             assertThat(stored(image)).as("-Dseed=%d", seed).isEqualTo(image);
             used.addAll(image.state().parts());
         }
-        assertThat(used).as("-Dseed=%d", seed).containsExactlyInAnyOrderElementsOf(StateParts.all());
+        assertThat(used).as("-Dseed=%d", seed).containsExactlyInAnyOrderElementsOf(OLD_PARTS);
     }
 
     @Test
     void raisingTheLevelChangesTheFormatAndKeepsTheState() {
         long seed = TestSeed.next();
-        var commands = new RandomState(seed);
+        var commands = new RandomState(seed, OLD_PARTS);
         ClusterImage before = created(OLD);
         for (int i = 0; i < 500; i++) {
             before = apply(before, commands.next(before));

@@ -14,7 +14,7 @@ import io.millrace.cli.command.StopSignal;
 import io.millrace.cli.connector.ConnectorClient;
 import io.millrace.cli.registry.RegistryConnection;
 import io.millrace.cli.registry.RegistryOptions;
-import io.millrace.standby.operation.LinkSettings;
+import io.millrace.standby.link.LinkSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.millrace.cli.migration;
 
 import io.millrace.cli.command.CliException;
-import io.millrace.standby.operation.LinkSettings;
+import io.millrace.standby.link.LinkSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

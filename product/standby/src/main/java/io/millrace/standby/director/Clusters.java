@@ -23,7 +23,7 @@ import io.millrace.migration.cluster.StoppedTopics;
 import io.millrace.migration.cluster.TransferWarnings;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.PartitionWorkers;
-import io.millrace.standby.operation.LinkSettings;
+import io.millrace.standby.link.LinkSettings;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

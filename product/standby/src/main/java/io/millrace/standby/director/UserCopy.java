@@ -4,7 +4,7 @@ import io.millrace.api.standby.DescribePrimaryCall.Credential;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.standby.operation.DescribePrimaryOperation;
-import io.millrace.standby.operation.LinkSettings;
+import io.millrace.standby.link.LinkSettings;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;

@@ -1,5 +1,6 @@
 package io.millrace.standby.operation;
 
+import io.millrace.standby.link.LinkSettings;
 import io.millrace.api.standby.CreateStandbyCall;
 import io.millrace.api.standby.CreateStandbyCall.Request;
 import io.millrace.api.standby.CreateStandbyCall.Setting;

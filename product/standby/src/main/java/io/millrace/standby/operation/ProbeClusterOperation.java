@@ -1,5 +1,6 @@
 package io.millrace.standby.operation;
 
+import io.millrace.standby.link.LinkSettings;
 import com.google.common.base.Throwables;
 import io.millrace.api.standby.ProbeClusterCall;
 import io.millrace.broker.operation.Operation;

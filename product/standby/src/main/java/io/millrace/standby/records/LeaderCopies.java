@@ -8,7 +8,7 @@ import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.Partition;
-import io.millrace.standby.operation.LinkSettings;
+import io.millrace.standby.link.LinkSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

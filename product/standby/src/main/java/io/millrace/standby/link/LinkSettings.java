@@ -1,4 +1,4 @@
-package io.millrace.standby.operation;
+package io.millrace.standby.link;
 
 import io.millrace.migration.records.ClusterLogs;
 import java.util.HashMap;
@@ -41,7 +41,7 @@ public final class LinkSettings {
         return KEYS.contains(key);
     }
 
-    static void check(Map<String, String> settings) {
+    public static void check(Map<String, String> settings) {
         settings.forEach((key, value) -> {
             if (!isAllowed(key) || value.length() > CHARS_MAX) {
                 throw new InvalidConfigurationException("A standby cannot connect with this value of " + key);
@@ -72,7 +72,7 @@ public final class LinkSettings {
         return connect(settings, TIMEOUT_MS);
     }
 
-    static ClusterLogs connect(Map<String, String> settings, int timeoutMs) {
+    public static ClusterLogs connect(Map<String, String> settings, int timeoutMs) {
         Map<String, Object> all = new HashMap<>(settings);
         all.put(CommonClientConfigs.CLIENT_ID_CONFIG, "millrace-standby");
         all.put(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG, timeoutMs);

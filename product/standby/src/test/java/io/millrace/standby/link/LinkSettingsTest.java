@@ -1,4 +1,4 @@
-package io.millrace.standby.operation;
+package io.millrace.standby.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -190,7 +190,7 @@ final class RouteCases {
                 ListUnfinishedJobs FindGivenUpJobs AlterUserGroups DescribeUserGroups CheckPasswords DescribeTeams ExpireTransactionalIds
                 DescribeLogin DescribeRecordTimes FindReadEnds Report.dependencies Reassign ResetOffsets PurgeCopy
                 ChangeConnector DescribeConnectors DescribeConnectorOffsets ListConnectorClasses ValidateConnector CompareConnector
-                CreateStandby DescribeStandby PromoteStandby DescribePrimary CountCopy CheckOtherCluster ReadFinishedJobs TakeCut CutStep
+                CreateStandby DescribeStandby PromoteStandby DescribePrimary AnnounceRole CountCopy CheckOtherCluster ReadFinishedJobs TakeCut CutStep
                 Restore RestorePointStep FindObjects VerifyObjects VerifyLogs Report.balance Report.brokers Report.changes Report.clients
                 Report.damage Report.deleted Report.disks Report.files Report.lag Report.lost_objects Report.memory Report.pins Report.racks Report.repair
                 Report.store Report.suspect Report.tiered Report.topics Report.traffic Report.unknown Report.writers""")) {

@@ -14,6 +14,9 @@ import io.millrace.protocol.operation.OperationClient;
 import io.millrace.replication.Replicas;
 import io.millrace.standby.director.CopyChanges;
 import io.millrace.standby.director.Director;
+import io.millrace.standby.machine.StandbyStateMachine;
+import io.millrace.standby.machine.StatusReport;
+import io.millrace.standby.operation.AnnounceRoleOperation;
 import io.millrace.standby.operation.CountCopyOperation;
 import io.millrace.standby.operation.CreateStandbyOperation;
 import io.millrace.standby.operation.DescribePrimaryOperation;
@@ -25,9 +28,8 @@ import io.millrace.standby.operation.ReadFinishedJobsOperation;
 import io.millrace.standby.records.LeaderCopies;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
-/** Starts and ends this broker's work for the link in the metadata. Without a link it has no thread and no connection. Safe for any thread. */
+/** Starts and ends this broker's work for the link in the metadata. Unless the cluster is or was a standby, it has no thread and no connection. Safe for any thread. */
 public final class Standby implements AutoCloseable {
     private final int brokerId;
     private final MetadataLog metadata;
@@ -51,7 +53,8 @@ public final class Standby implements AutoCloseable {
     public List<Operation<?, ?>> operations() {
         return List.of(
                 new CreateStandbyOperation(metadata),
-                new PromoteStandbyOperation(metadata),
+                new PromoteStandbyOperation(metadata, this::localStatus),
+                new AnnounceRoleOperation(metadata),
                 new DescribePrimaryOperation(metadata),
                 new CountCopyOperation(metadata),
                 new ProbeClusterOperation(),
@@ -71,12 +74,13 @@ public final class Standby implements AutoCloseable {
     }
 
     private synchronized void follow(ClusterImage after, ImageDelta delta, CopyChanges changes) {
-        Optional<StandbyLink> next = isClosed ? Optional.empty() : StandbyMarks.link(after);
-        if (!continues(next)) {
+        Optional<StandbyLink> next = isClosed ? Optional.empty() : StandbyMarks.linkOrFormer(after);
+        if (link.isEmpty() || next.isEmpty() || !StandbyStateMachine.continues(link.get(), next.get())) {
             end();
         }
         link = next;
-        if (next.filter(StandbyLink::copies).isEmpty()) {
+        if (next.isEmpty()
+                || StandbyMarks.link(after).filter(StandbyLink::copies).isEmpty()) {
             copies.ifPresent(LeaderCopies::close);
             copies = Optional.empty();
         } else if (copies.isEmpty()) {
@@ -93,33 +97,12 @@ public final class Standby implements AutoCloseable {
         }
     }
 
-    /** A forced promotion gets a new director, because the present one may be waiting for the lost primary. */
-    private boolean continues(Optional<StandbyLink> next) {
-        return link.isPresent()
-                && next.isPresent()
-                && next.get().in(link.get().phase()).equals(link.get())
-                && (next.get().phase() != StandbyLink.Phase.FORCED || link.get().phase() == StandbyLink.Phase.FORCED);
-    }
-
     /** What this broker knows: the whole status if it directs, and the topics that it cannot copy. */
     public synchronized StandbyStatus localStatus() {
-        if (link.isEmpty()) {
-            return StandbyStatus.NO_STANDBY;
-        }
-        StandbyLink present = link.get();
-        var stopped = new StandbyStatus(
-                StandbyStatus.STARTING,
-                present.primaryId(),
-                present.primaryAddress(),
-                new StandbyStatus.Selection(present.included(), present.excluded()),
-                StandbyStatus.UNKNOWN,
-                "",
-                copies.map(LeaderCopies::stoppedTopics).orElse(List.of()),
-                List.of(),
-                List.of(),
-                StandbyStatus.NO_STANDBY.peer());
-        return DescribeStandbyOperation.merge(Stream.concat(Stream.of(stopped), director.map(Director::status).stream())
-                .toList());
+        StandbyStatus own = StatusReport.withoutDirector(
+                Director.now(metadata), copies.map(LeaderCopies::stoppedTopics).orElse(List.of()));
+        return director.map(present -> StatusReport.merge(List.of(present.status(), own)))
+                .orElse(own);
     }
 
     private void end() {

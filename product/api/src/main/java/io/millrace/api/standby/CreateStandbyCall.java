@@ -1,8 +1,10 @@
 package io.millrace.api.standby;
 
+import io.millrace.metadata.standby.RoleEpoch;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.protocol.operation.OperationType;
 import java.util.List;
+import java.util.Optional;
 
 /** Makes this cluster a standby, or replaces the settings of its link. */
 public final class CreateStandbyCall {
@@ -12,8 +14,15 @@ public final class CreateStandbyCall {
     /**
      * @param heldTopicIds topics that take no more records from now on, because their copies are about to be promoted
      * @param omitted what stays as it is if there is a link already
+     * @param switchEpoch that of a planned switch, which holds only while the primary has this epoch. Empty in an operator's request, and below
+     *     feature level 12
      */
-    public record Request(StandbyLink link, List<String> heldTopicIds, List<Setting> omitted) {}
+    public record Request(
+            StandbyLink link, List<String> heldTopicIds, List<Setting> omitted, Optional<RoleEpoch> switchEpoch) {
+        public Request(StandbyLink link, List<String> heldTopicIds, List<Setting> omitted) {
+            this(link, heldTopicIds, omitted, Optional.empty());
+        }
+    }
 
     public enum Setting {
         INCLUDED,

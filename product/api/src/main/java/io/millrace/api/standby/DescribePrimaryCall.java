@@ -2,6 +2,8 @@ package io.millrace.api.standby;
 
 import io.millrace.metadata.StoredScramCredential;
 import io.millrace.metadata.standby.CopyProgress;
+import io.millrace.metadata.standby.PairRole;
+import io.millrace.metadata.standby.RoleEpoch;
 import io.millrace.protocol.operation.OperationType;
 import java.util.Base64;
 import java.util.List;
@@ -28,6 +30,7 @@ public final class DescribePrimaryCall {
      * @param count raised before each copy of its metadata, so a lower one shows that it has started from older disks
      * @param settings a hash of the configuration of topics, groups and brokers
      * @param progress of this cluster, when it was the standby of the one that asks
+     * @param standing its role towards the one that asks. Empty below feature level 12
      */
     public record Primary(
             String clusterId,
@@ -36,7 +39,11 @@ public final class DescribePrimaryCall {
             List<Credential> users,
             long count,
             long settings,
-            Optional<CopyProgress> progress) {}
+            Optional<CopyProgress> progress,
+            Optional<Standing> standing) {}
+
+    /** @param formerSelection the topics that this cluster has copied from the one that asks, if it was promoted in its place */
+    public record Standing(RoleEpoch epoch, PairRole.Kind kind, Optional<StandbyStatus.Selection> formerSelection) {}
 
     /**
      * A topic of the primary.

@@ -10,7 +10,7 @@ import io.millrace.metadata.standby.FailoverCluster;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.security.tls.TrustStoreFile;
-import io.millrace.standby.operation.LinkSettings;
+import io.millrace.standby.link.LinkSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -100,6 +100,9 @@ final class StandbyCreateCommand extends StandbySubcommand {
             topics.selection().select(described.topics().keySet());
             Primary own = admin.call(DescribePrimaryCall.TYPE, DescribePrimaryCall.Request.OF_COMMAND);
             requireDirection(own, described);
+            if (rewinds && own.standbyOf().isEmpty()) {
+                takeFormerSelection(primary, own.clusterId(), omitted);
+            }
             var here = new LinkProof.End(
                     admin,
                     own.clusterId(),
@@ -142,6 +145,17 @@ final class StandbyCreateCommand extends StandbySubcommand {
                     PairedClients.addresses(wayBack));
         }
         return ExitCode.DONE;
+    }
+
+    /** A former primary that has not been told of the promotion yet has no link from which omitted options could come. */
+    private void takeFormerSelection(ClusterAdmin promoted, String ownId, List<Setting> omitted) {
+        promoted.call(DescribePrimaryCall.TYPE, new DescribePrimaryCall.Request(false, ownId, false))
+                .standing()
+                .flatMap(DescribePrimaryCall.Standing::formerSelection)
+                .ifPresent(former -> {
+                    topics.included.addAll(omitted.contains(Setting.INCLUDED) ? former.included() : List.of());
+                    topics.excluded.addAll(omitted.contains(Setting.EXCLUDED) ? former.excluded() : List.of());
+                });
     }
 
     private List<Setting> omitted() {

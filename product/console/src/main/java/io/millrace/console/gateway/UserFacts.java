@@ -18,7 +18,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.PartitionImage;
-import io.millrace.metadata.ReadOnly;
+import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.protocol.ConnectTopics;
 import io.millrace.protocol.operation.OperationType;
@@ -185,7 +185,7 @@ final class UserFacts implements ClusterFacts {
     @Override
     public StandbyStatus standby() {
         requireCluster();
-        return ReadOnly.followsAnotherCluster(image)
+        return StandbyMarks.linkOrFormer(image).isPresent()
                 ? view.operations().call(StandbyStatus.TYPE, new OperationType.Empty())
                 : StandbyStatus.NO_STANDBY;
     }

@@ -1,10 +1,11 @@
 package io.millrace.insight.verdict;
 
+import io.millrace.api.standby.PromoteStandbyCall;
 import io.millrace.api.standby.StandbyStatus;
 import io.millrace.system.Amounts;
 import java.util.List;
 
-/** Checks that a standby follows its primary. */
+/** Checks that a standby follows its primary, and that a promoted cluster is the only primary. */
 final class StandbyChecks {
     private static final int FINDINGS_MAX = 10;
     private static final long LAG_MS_MAX = 60_000;
@@ -14,7 +15,7 @@ final class StandbyChecks {
 
     static String check(Diagnosis diagnosis, StandbyStatus status) {
         if (status.state().equals(StandbyStatus.NONE)) {
-            return "";
+            return checkFormerPrimary(diagnosis, status.peer());
         }
         String standby = "The standby of " + status.primaryAddress();
         if (!status.problem().isEmpty()) {
@@ -45,6 +46,36 @@ final class StandbyChecks {
                 "Groups that do not get the primary's offsets",
                 status.groupsBehind().stream(),
                 "Stop their members in this cluster, or give those another group.");
+        status.refusals(new PromoteStandbyCall.Request(true))
+                .forEach(
+                        refusal -> diagnosis.warning("A failover to this cluster would be refused.", refusal.reason()));
         return standby + " is up to date.";
+    }
+
+    private static String checkFormerPrimary(Diagnosis diagnosis, StandbyStatus.Peer peer) {
+        String former = "The former primary " + peer.address();
+        String follow = "To make it the standby, run there: millrace standby create --from THIS-CLUSTER --rewind";
+        switch (peer.state()) {
+            case StandbyStatus.Peer.PRIMARY ->
+                diagnosis.error(
+                        "There are two primaries. " + former
+                                + " takes records too, and this cluster does not get them.",
+                        follow);
+            case StandbyStatus.Peer.READ_ONLY ->
+                diagnosis.warning(former + " is read-only, and does not copy this cluster.", follow);
+            case StandbyStatus.Peer.STOPPED ->
+                diagnosis.warning(
+                        (former + " does not copy everything. " + peer.problem()).strip(),
+                        "Run 'millrace standby status' there.");
+            case StandbyStatus.Peer.WAITING -> {
+                if (!peer.problem().isEmpty()) {
+                    diagnosis.warning(
+                            former + " cannot be reached, so it may take records. " + peer.problem(),
+                            "Keep clients away from it. If it is gone for good, run 'millrace standby promote --force --detach' here.");
+                }
+            }
+            default -> {}
+        }
+        return peer.state().equals(StandbyStatus.Peer.FOLLOWS) ? former + " follows this cluster." : "";
     }
 }

@@ -206,19 +206,13 @@ public final class ClusterCopy {
                                         copied.andThen(progress))));
     }
 
-    /** Sets the offsets of groups, also where the target has later ones. A group with members in the target keeps its own. Returns the groups that have not got them. */
-    public List<String> overwriteGroups(List<GroupPositions> positions) {
-        groups.copy(positions, false);
-        return groups.behind(positions);
-    }
-
     /** Takes these policies of the target for those of an earlier copy, so that they are removed if the source lacks them. */
     public void assumeCopied(ClusterPolicies earlier) {
         policies.assumeCopied(earlier);
     }
 
     public void copyGroupsAndPolicies(ClusterSnapshot snapshot) {
-        groups.copy(snapshot.groups(), true);
+        groups.copy(snapshot.groups());
         policies.copy(snapshot.policies());
     }
 

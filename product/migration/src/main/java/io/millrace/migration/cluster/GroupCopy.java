@@ -25,21 +25,25 @@ import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 
 /** Copies the offsets of groups. A group that has moved to the target keeps the progress that it has made there. */
-final class GroupCopy {
+public final class GroupCopy {
     private final Admin admin;
     private final TransferWarnings warnings;
     private final Map<String, GroupPositions> copied = new HashMap<>();
 
-    GroupCopy(Admin admin, TransferWarnings warnings) {
+    public GroupCopy(Admin admin, TransferWarnings warnings) {
         this.admin = admin;
         this.warnings = warnings;
     }
 
-    /** @param keepsLater false to overwrite also offsets that are later in the target */
-    void copy(List<GroupPositions> groups, boolean keepsLater) {
+    /** Sets the offsets of a group, also where the target has later ones. Returns false if the target refuses them. */
+    public boolean overwrite(GroupPositions group) {
+        return RequestRetries.call(() -> tryCommit(group, group::offsets));
+    }
+
+    void copy(List<GroupPositions> groups) {
         for (GroupPositions group : groups) {
             if (!group.equals(copied.get(group.group()))
-                    && RequestRetries.call(() -> tryCommit(group, () -> changes(group, keepsLater)))) {
+                    && RequestRetries.call(() -> tryCommit(group, () -> changes(group)))) {
                 copied.put(group.group(), group);
                 warnings.resolve(subject(group));
             }
@@ -67,15 +71,7 @@ final class GroupCopy {
 
     /** Whether the target has these offsets, or later ones. */
     boolean hasCopied(List<GroupPositions> groups) {
-        return behind(groups).isEmpty();
-    }
-
-    /** Returns the names of the groups for which the target has refused these offsets. */
-    List<String> behind(List<GroupPositions> groups) {
-        return groups.stream()
-                .filter(group -> !group.equals(copied.get(group.group())))
-                .map(GroupPositions::group)
-                .toList();
+        return groups.stream().allMatch(group -> group.equals(copied.get(group.group())));
     }
 
     private boolean tryCommit(GroupPositions group, Supplier<Map<TopicPartition, OffsetAndMetadata>> changes) {
@@ -132,17 +128,14 @@ final class GroupCopy {
                 .offsets();
     }
 
-    private Map<TopicPartition, OffsetAndMetadata> changes(GroupPositions group, boolean keepsLater) {
+    private Map<TopicPartition, OffsetAndMetadata> changes(GroupPositions group) {
         Map<TopicPartition, OffsetAndMetadata> changes = new HashMap<>(group.offsets());
         Map<TopicPartition, OffsetAndMetadata> before =
                 copied.getOrDefault(group.group(), group).offsets();
         inTarget(group).forEach((partition, present) -> {
             changes.remove(partition, present);
             OffsetAndMetadata wanted = changes.get(partition);
-            if (keepsLater
-                    && wanted != null
-                    && present.offset() > wanted.offset()
-                    && !present.equals(before.get(partition))) {
+            if (wanted != null && present.offset() > wanted.offset() && !present.equals(before.get(partition))) {
                 changes.remove(partition);
                 warnings.add(
                         "Group " + group.group()

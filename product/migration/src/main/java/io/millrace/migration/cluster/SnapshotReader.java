@@ -49,13 +49,21 @@ public final class SnapshotReader {
             Set<String> names = new TreeSet<>(selection.select(all));
             if (!selection.isWholeCluster()) {
                 List<GroupPositions> groups = groupReader.shareStarts(names);
-                var configs = new PolicyReader(admin, "source", false, warnings)
-                        .groupConfigs(groups.stream().map(GroupPositions::group).toList());
-                names.addAll(selection.letterTopics(names, groups, configs));
+                names.addAll(selection.letterTopics(names, groups, configs(groups)));
                 names.retainAll(all);
             }
             return topics(names);
         });
+    }
+
+    /** Returns the dynamic configuration of the share groups that read some of these topics. */
+    public Map<ConfigResource, Map<String, String>> queueConfigs(Set<String> topics) {
+        return configs(groupReader.shareStarts(topics));
+    }
+
+    private Map<ConfigResource, Map<String, String>> configs(List<GroupPositions> groups) {
+        return new PolicyReader(admin, "source", false, warnings)
+                .groupConfigs(groups.stream().map(GroupPositions::group).toList());
     }
 
     public List<TopicDefinition> topics(Collection<String> names) {

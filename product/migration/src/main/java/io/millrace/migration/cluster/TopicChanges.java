@@ -12,4 +12,9 @@ public interface TopicChanges {
 
     /** Deletes the records before an offset. Returns false if the target cannot do that yet. */
     boolean deleteRecords(TopicPartition partition, long offset);
+
+    /** Whether only the copy changes the settings of its topics, so that it resets all that the source lacks. */
+    default boolean ownsSettings() {
+        return false;
+    }
 }

@@ -11,6 +11,7 @@ import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.migration.MigrationException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -220,7 +221,7 @@ final class TopicCopy {
         Config present = RequestRetries.call(() -> new ResourceReader(admin).topicConfig(topic.name()));
         List<String> resets = new ArrayList<>();
         Map<String, String> values = missingValues(topic, present);
-        for (String key : copied.getOrDefault(topic.name(), topic).own().keySet()) {
+        for (String key : copiedKeys(topic, present)) {
             if (!topic.own().containsKey(key)
                     && !key.equals(TIERED)
                     && present.get(key) != null
@@ -234,6 +235,17 @@ final class TopicCopy {
         if (!changes.isEmpty()) {
             target.alterConfig(topic.name(), changes);
         }
+    }
+
+    /** Returns the keys that an earlier copy may have set. Those for replicas name brokers of the target. */
+    private Collection<String> copiedKeys(TopicDefinition topic, Config present) {
+        return target.ownsSettings()
+                ? present.entries().stream()
+                        .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                        .map(ConfigEntry::name)
+                        .filter(key -> !key.endsWith(".throttled.replicas") && !key.equals(TopicConfigs.COPIED_FROM))
+                        .toList()
+                : copied.getOrDefault(topic.name(), topic).own().keySet();
     }
 
     /** Inherited values are set where they differ. A shorter default retention would otherwise delete copied records. */

@@ -117,17 +117,21 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
 
     /** Returns the producers that have an open transaction, for each partition. */
     public Map<TopicPartition, List<ProducerState>> openTransactions(Collection<TopicPartition> partitions) {
-        Map<TopicPartition, List<ProducerState>> open = new HashMap<>();
-        for (List<TopicPartition> piece : Pieces.of(partitions)) {
-            RequestRetries.call(() -> await(admin.describeProducers(piece).all()))
-                    .forEach((partition, state) -> open.put(
-                            partition,
-                            state.activeProducers().stream()
-                                    .filter(producer -> producer.currentTransactionStartOffset()
-                                            .isPresent())
-                                    .toList()));
-        }
+        Map<TopicPartition, List<ProducerState>> open = RequestRetries.call(() -> producers(partitions));
+        open.replaceAll((_, producers) -> producers.stream()
+                .filter(producer -> producer.currentTransactionStartOffset().isPresent())
+                .toList());
         return open;
+    }
+
+    /** Makes one attempt to read the producers that each partition remembers. */
+    public Map<TopicPartition, List<ProducerState>> producers(Collection<TopicPartition> partitions) {
+        Map<TopicPartition, List<ProducerState>> producers = new HashMap<>();
+        for (List<TopicPartition> piece : Pieces.of(partitions)) {
+            await(admin.describeProducers(piece).all())
+                    .forEach((partition, state) -> producers.put(partition, state.activeProducers()));
+        }
+        return producers;
     }
 
     /** Sends a fetch that names topics by their ids. */

@@ -57,6 +57,11 @@ public record CopyChanges(int brokerId, BrokerRequests local, OperationClient op
                 .forEach(each -> require(each.errorCode(), each.errorMessage()));
     }
 
+    @Override
+    public boolean ownsSettings() {
+        return true;
+    }
+
     /** The records stay while their leader does not answer, or has not been upgraded to a version with the operation. */
     @Override
     public boolean deleteRecords(TopicPartition partition, long offset) {

@@ -8,165 +8,104 @@ import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.migration.MigrationException;
 import io.millrace.protocol.ErrorMapping;
-import java.util.List;
+import io.millrace.standby.machine.Findings;
+import io.millrace.standby.machine.Moment;
+import io.millrace.standby.machine.StandbyStateMachine;
+import io.millrace.standby.machine.StatusReport;
+import io.millrace.standby.machine.Step;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Runs the rounds of a link on a thread of its own, and keeps their result. Safe for any thread. */
+/** Runs the rounds of a {@link StandbyStateMachine} on a thread of its own, and keeps their findings. Safe for any thread. */
 public final class Director implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Director.class);
-    private static final long ROUND_MS = 500;
-    private static final long PROMOTION_ROUND_MS = 50;
 
-    /** A failure is shown when it has lasted so long. An election on either side ends earlier. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-    /** A round that takes longer is waiting for a cluster. */
-    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(15);
-
-    private final StandbyLink first;
+    private final StandbyLink link;
     private final MetadataLog metadata;
-    private final EffectiveConfig config;
-    private final ShareStateStore queues;
-    private final CopyChanges changes;
     private final Thread thread;
-    private volatile Result result =
-            new Result(false, StandbyStatus.UNKNOWN, List.of(), List.of(), "", System.nanoTime());
+    private volatile Findings findings;
     private volatile boolean isClosed;
 
     // used by the thread
-    private @Nullable Following following;
-    private @Nullable PlannedSwitch planned;
+    private final StandbyStateMachine machine;
     private String logged = "";
 
-    /** @param succeededNanos the end of the last round without a failure, or the start of this director */
-    private record Result(
-            boolean hasSucceeded,
-            long cutTimeMs,
-            List<StandbyStatus.Topic> topics,
-            List<String> groupsBehind,
-            String failure,
-            long succeededNanos) {}
-
+    /** @param link see {@link StandbyMarks#linkOrFormer} */
     public Director(
             StandbyLink link,
             MetadataLog metadata,
             EffectiveConfig config,
             ShareStateStore queues,
             CopyChanges changes) {
-        this.changes = changes;
-        this.queues = queues;
-        this.first = link;
+        this.link = link;
         this.metadata = metadata;
-        this.config = config;
-        this.thread = Thread.ofPlatform().daemon().name("standby-director").unstarted(this::run);
+        this.machine = new StandbyStateMachine(config, link, now(metadata));
+        this.findings = machine.findings();
+        this.thread = Thread.ofPlatform().daemon().name("standby-director").unstarted(() -> run(queues, changes));
         thread.start();
     }
 
+    public static Moment now(MetadataLog metadata) {
+        return new Moment(
+                metadata.image(),
+                metadata.clock().millis(),
+                metadata.clock().expiryMs(),
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    }
+
     public StandbyStatus status() {
-        Result last = result;
-        long silentNanos = System.nanoTime() - last.succeededNanos();
-        String problem = silentNanos > PATIENCE_NANOS ? last.failure() : "";
-        if (problem.isEmpty() && silentNanos > SILENCE_NANOS) {
-            problem = "The primary or this cluster does not answer. Check both, and the network between them.";
-        }
-        boolean follows = StandbyMarks.link(metadata.image())
-                .filter(link -> link.phase() == StandbyLink.Phase.FOLLOWING)
-                .isPresent();
-        String state = !problem.isEmpty()
-                ? StandbyStatus.STOPPED
-                : last.hasSucceeded() ? StandbyStatus.FOLLOWING : StandbyStatus.STARTING;
-        return new StandbyStatus(
-                follows ? state : StandbyStatus.PROMOTING,
-                first.primaryId(),
-                first.primaryAddress(),
-                new StandbyStatus.Selection(first.included(), first.excluded()),
-                last.cutTimeMs() == StandbyStatus.UNKNOWN
-                        ? StandbyStatus.UNKNOWN
-                        : Math.max(0, metadata.clock().millis() - last.cutTimeMs()),
-                problem,
-                last.topics(),
-                last.groupsBehind(),
-                List.of(),
-                StandbyStatus.NO_STANDBY.peer());
+        return StatusReport.of(now(metadata), findings);
     }
 
-    private void run() {
-        try (var clusters = new Clusters(first, metadata, queues, changes)) {
+    private void run(ShareStateStore queues, CopyChanges changes) {
+        try (var clusters = new Clusters(link, metadata, changes)) {
+            var steps = new StepExecutor(clusters, new GroupSteps(clusters, queues), new TopicSteps(clusters, changes));
+            Step step = Step.End.AGAIN;
             while (!isClosed) {
-                Optional<StandbyLink> link = StandbyMarks.link(metadata.image());
-                String failure = link.map(present -> attempt(clusters, present)).orElse("");
-                publish(failure);
-                boolean isUrgent = failure.isEmpty()
-                        && link.filter(present -> present.phase() != StandbyLink.Phase.FOLLOWING)
-                                .isPresent();
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(isUrgent ? PROMOTION_ROUND_MS : ROUND_MS));
+                step = advance(steps, step);
+                findings = machine.findings();
             }
         }
     }
 
-    /** Returns the failure as a sentence, or empty text. */
-    private String attempt(Clusters clusters, StandbyLink link) {
+    private Step advance(StepExecutor steps, Step step) {
         try {
-            switch (link.phase()) {
-                case FOLLOWING -> {
-                    planned = null;
-                    following(clusters).round(link);
-                }
-                case SWITCHING -> {
-                    planned = Objects.requireNonNullElseGet(
-                            planned, () -> new PlannedSwitch(clusters, following(clusters)));
-                    planned.round(link);
-                }
-                case STOPPED, FORCED -> new Promotion(clusters).release(link);
-                case PROMOTED -> new Promotion(clusters).finish(link, config);
+            if (step instanceof Step.End end) {
+                logChange();
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(end.pauseMs()));
+                return machine.begin(now(metadata));
             }
-            return "";
+            Supplier<Step> next = steps.execute(step);
+            return machine.resume(now(metadata), next);
         } catch (RuntimeException e) {
-            Throwable cause = ErrorMapping.cause(e);
-            boolean isExpected = isClosed || cause instanceof KafkaException || cause instanceof MigrationException;
-            LOG.atLevel(isExpected ? Level.DEBUG : Level.ERROR).setCause(e).log("A round of the standby has failed");
-            String message =
-                    Objects.toString(cause.getMessage(), cause.toString()).replaceFirst("\\.?\\s*$", ".");
-            return cause instanceof MigrationException
-                    ? message
-                    : "A request to the primary or to this cluster has failed: " + message;
+            return machine.fail(now(metadata), describe(e));
         }
     }
 
-    private Following following(Clusters clusters) {
-        if (following == null) {
-            following = new Following(clusters, config, first);
-            // The stored cut is known now, and the first round may wait for a lost primary.
-            Result last = result;
-            result = new Result(
-                    false, following.cutTimeMs(), following.rows(), List.of(), last.failure(), last.succeededNanos());
-        }
-        return following;
+    /** Returns the failure as a sentence. */
+    private String describe(RuntimeException failure) {
+        Throwable cause = ErrorMapping.cause(failure);
+        boolean isExpected = isClosed || cause instanceof KafkaException || cause instanceof MigrationException;
+        LOG.atLevel(isExpected ? Level.DEBUG : Level.ERROR).setCause(failure).log("A round of the standby has failed");
+        String message = Objects.toString(cause.getMessage(), cause.toString()).replaceFirst("\\.?\\s*$", ".");
+        return cause instanceof MigrationException
+                ? message
+                : "A request to the other cluster or to this one has failed: " + message;
     }
 
-    private void publish(String failure) {
-        Result last = result;
-        boolean wasShown = !last.failure().isEmpty() && System.nanoTime() - last.succeededNanos() > PATIENCE_NANOS;
-        if (!isClosed && wasShown && !failure.equals(logged)) {
+    private void logChange() {
+        String failure = StatusReport.failure(now(metadata), findings);
+        if (!failure.equals(logged)) {
             LOG.atLevel(failure.isEmpty() ? Level.INFO : Level.WARN)
                     .log("Standby: {}", failure.isEmpty() ? "It works again." : failure);
             logged = failure;
         }
-        result = new Result(
-                last.hasSucceeded() || failure.isEmpty(),
-                following == null ? StandbyStatus.UNKNOWN : following.cutTimeMs(),
-                following == null ? List.of() : following.rows(),
-                following == null ? List.of() : following.groupsBehind(),
-                failure,
-                failure.isEmpty() ? System.nanoTime() : last.succeededNanos());
     }
 
     /** Does not wait. The thread uses no log, so it may be interrupted. */

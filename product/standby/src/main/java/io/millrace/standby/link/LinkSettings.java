@@ -1,7 +1,10 @@
 package io.millrace.standby.link;
 
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.migration.records.ClusterLogs;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -12,6 +15,7 @@ import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.utils.Utils;
 
 /** The settings of Kafka's client that a link may have. Others could make a broker load classes or read its own files. Pure. */
 public final class LinkSettings {
@@ -65,6 +69,35 @@ public final class LinkSettings {
                 .flatMap(found -> Stream.of(found.group(1), found.group(2), found.group(3))
                         .filter(Objects::nonNull)
                         .findFirst());
+    }
+
+    /**
+     * Returns the settings of a client for this cluster. If all brokers have moved since the link was made, their listeners with the same protocol
+     * count, and of those the ones with the same ports.
+     */
+    public static Map<String, String> own(ClusterImage image, StandbyLink link) {
+        String protocol = link.own().getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "PLAINTEXT");
+        List<String> stored = List.of(link.own()
+                .getOrDefault(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, "")
+                .split(",", -1));
+        List<String> present = image.brokers().values().stream()
+                .flatMap(broker -> broker.endpoints().stream())
+                .filter(endpoint -> endpoint.protocol().name().equalsIgnoreCase(protocol))
+                .map(endpoint -> Utils.formatAddress(endpoint.host(), endpoint.port()))
+                .sorted()
+                .toList();
+        if (present.isEmpty() || stored.stream().anyMatch(present::contains)) {
+            return link.own();
+        }
+        List<String> withSamePort = present.stream()
+                .filter(address ->
+                        stored.stream().anyMatch(old -> Objects.equals(Utils.getPort(old), Utils.getPort(address))))
+                .toList();
+        Map<String, String> current = new HashMap<>(link.own());
+        current.put(
+                CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG,
+                String.join(",", withSamePort.isEmpty() ? present : withSamePort));
+        return current;
     }
 
     /** Looks up the names of the bootstrap servers. */

@@ -4,11 +4,11 @@ import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
-import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand.ChangeState;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.StateParts;
 import io.millrace.protocol.operation.OperationType;
+import io.millrace.standby.machine.Descriptions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -24,10 +24,6 @@ public record CountCopyOperation(MetadataLog metadata)
 
     /** In a request it is the number that the standby knows. A lower one is returned as it is. */
     public record Count(String standbyId, long value) {}
-
-    static long count(ClusterImage image, String standbyId) {
-        return image.state().get(StateParts.COPY_COUNTS, standbyId).orElse(0L);
-    }
 
     @Override
     public OperationType<Count, Count> type() {
@@ -47,7 +43,7 @@ public record CountCopyOperation(MetadataLog metadata)
     @Override
     public CompletableFuture<Count> run(OperationContext context, Count request) {
         String id = Uuid.fromString(request.standbyId()).toString();
-        long present = count(CommandResults.latestImage(metadata).join(), id);
+        long present = Descriptions.count(CommandResults.latestImage(metadata).join(), id);
         return present < request.value()
                 ? CompletableFuture.completedFuture(new Count(id, present))
                 : context.submit(new ChangeState(StateParts.COPY_COUNTS.set(id, present + 1)))

@@ -7,13 +7,13 @@ import io.millrace.broker.operation.Permission;
 import io.millrace.broker.operation.Place;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.OperationType.Empty;
-import java.util.Comparator;
+import io.millrace.security.acl.ClientAccess;
+import io.millrace.standby.machine.StatusReport;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
@@ -41,7 +41,7 @@ public record DescribeStandbyOperation(Supplier<StandbyStatus> local) implements
     public Place<StandbyStatus> place(OperationContext context, Empty request) {
         return local.get().equals(StandbyStatus.NO_STANDBY)
                 ? new Place.Here<>()
-                : new Place.AllBrokers<>((parts, _) -> visible(context, merge(parts)));
+                : new Place.AllBrokers<>((parts, _) -> visible(context, StatusReport.merge(parts)));
     }
 
     @Override
@@ -49,31 +49,25 @@ public record DescribeStandbyOperation(Supplier<StandbyStatus> local) implements
         return CompletableFuture.completedFuture(visible(context, local.get()));
     }
 
+    /** Refusals name topics and groups, so only those who could promote the cluster see them, and the problems of the other cluster. */
     private static StandbyStatus visible(OperationContext context, StandbyStatus status) {
-        return status.with(
+        ClientAccess access = context.access();
+        boolean mayPromote = access.allows(AclOperation.ALTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+        StandbyStatus.Peer peer = status.peer();
+        return new StandbyStatus(
+                status.state(),
+                status.primaryId(),
+                status.primaryAddress(),
+                status.selection(),
+                status.lagMs(),
+                status.problem(),
                 status.topics().stream()
-                        .filter(topic ->
-                                context.access().allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name()))
+                        .filter(topic -> access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name()))
                         .toList(),
                 status.groupsBehind().stream()
-                        .filter(group -> context.access().allows(AclOperation.DESCRIBE, ResourceType.GROUP, group))
-                        .toList());
-    }
-
-    /** Takes the director's part, and adds the topics that a leader has stopped. */
-    public static StandbyStatus merge(List<StandbyStatus> parts) {
-        StandbyStatus directed = parts.stream()
-                .min(Comparator.comparing((StandbyStatus part) -> part.state().equals(StandbyStatus.NONE))
-                        .thenComparing(part -> part.state().equals(StandbyStatus.STARTING)))
-                .orElse(StandbyStatus.NO_STANDBY);
-        Map<String, StandbyStatus.Topic> topics = new TreeMap<>();
-        directed.topics().forEach(topic -> topics.put(topic.name(), topic));
-        parts.stream()
-                .flatMap(part -> part.stoppedTopics().stream())
-                .forEach(stopped -> topics.merge(
-                        stopped.name(),
-                        stopped,
-                        (known, _) -> known.state().equals(StandbyStatus.FOLLOWING) ? stopped : known));
-        return directed.with(List.copyOf(topics.values()), directed.groupsBehind());
+                        .filter(group -> access.allows(AclOperation.DESCRIBE, ResourceType.GROUP, group))
+                        .toList(),
+                mayPromote ? status.refusals() : List.of(),
+                mayPromote ? peer : new StandbyStatus.Peer(peer.state(), peer.address(), ""));
     }
 }

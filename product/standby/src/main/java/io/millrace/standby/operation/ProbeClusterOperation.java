@@ -1,6 +1,5 @@
 package io.millrace.standby.operation;
 
-import io.millrace.standby.link.LinkSettings;
 import com.google.common.base.Throwables;
 import io.millrace.api.standby.ProbeClusterCall;
 import io.millrace.broker.operation.Operation;
@@ -9,6 +8,7 @@ import io.millrace.broker.operation.Permission;
 import io.millrace.client.AdminResponses;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.protocol.operation.OperationType;
+import io.millrace.standby.link.LinkSettings;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.CommonClientConfigs;

@@ -5,6 +5,7 @@ import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.StateParts;
+import io.millrace.metadata.standby.CopyGap;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.ImportRequests;
@@ -317,6 +318,10 @@ final class CopiedPartition {
                     name(),
                     end,
                     sourceStart - 1);
+            if (StandbyMarks.storesRoles(metadata.image())) {
+                var _ = metadata.submit(new MetadataCommand.ChangeState(
+                        StateParts.COPY_GAPS.set(name(), new CopyGap(end, sourceStart - 1))));
+            }
             for (LogProducer producer : log().producers().join()) {
                 if (producer.transactionStart() >= 0 && offset < sourceStart) {
                     requests.add(RawBatches.abortMarker(offset++, producer.producerId(), producer.epoch()));

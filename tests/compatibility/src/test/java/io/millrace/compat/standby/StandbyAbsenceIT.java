@@ -173,7 +173,8 @@ class StandbyAbsenceIT {
                                     .toString())
                     .assertSucceeded();
             east.startAgain();
-            assertThat(refusalToFollow(west, east)).contains("was promoted in the place of");
+            east.awaitStatus("was promoted by force");
+            assertThat(refusalToFollow(west, east)).contains("is the standby of this cluster");
 
             east.follow(west, "--rewind");
             east.awaitCut();

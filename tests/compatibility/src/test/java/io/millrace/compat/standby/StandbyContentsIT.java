@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -112,12 +113,18 @@ class StandbyContentsIT {
             JavaClients.done(admin.createTopics(List.of(tieredTopic())).all());
             standby.follow(primary);
             standby.holdUpCuts(primary, "contents-primary", Map.of("remote.storage.url", "file://" + first));
+            try (var producer = primary.clients().producer(Map.of("transactional.id", "writer"))) {
+                producer.initTransactions();
+                producer.beginTransaction();
+                var _ = producer.send(new ProducerRecord<>(TIERED, "key", "in a transaction"));
+                producer.commitTransaction();
+            }
 
             write(primary, TIERED, 25, 200_000);
             awaitEviction(primary);
             Awaitility.await()
                     .atMost(Region.LIMIT)
-                    .until(() -> standby.read(TIERED).size() == 25);
+                    .until(() -> standby.read(TIERED).size() == 26);
             // The limits are raised every five seconds, each time to the offsets of the time before.
             Awaitility.await("no upload")
                     .during(Duration.ofSeconds(15))
@@ -176,7 +183,7 @@ class StandbyContentsIT {
     }
 
     @Test
-    void queueGoesOnAfterAFailoverWithItsDeadLetters(@TempDir Path first, @TempDir Path second) {
+    void queueOfAChosenTopicGoesOnAfterAFailoverWithItsDeadLetters(@TempDir Path first, @TempDir Path second) {
         try (var primary = withBucket("contents-primary", first);
                 var standby = withBucket("contents-standby", second)) {
             primary.millrace("topic", "create", "jobs", "--partitions", "1").assertSucceeded();
@@ -190,7 +197,7 @@ class StandbyContentsIT {
                     .until(() -> !records(primary, "dlq.workers").isEmpty());
             write(primary, "jobs", 1, 2);
 
-            standby.follow(primary);
+            standby.follow(primary, "--topic", "jobs");
             standby.awaitCut();
             primary.kill();
             standby.millrace("standby", "promote", "--force").assertSucceeded();
@@ -251,6 +258,15 @@ class StandbyContentsIT {
             standby.follow(primary);
             standby.awaitCut();
             JavaClients.done(source.deleteConsumerGroups(List.of("readers")).all());
+            var jobs = new TopicPartition("jobs", 0);
+            JavaClients.done(source.alterConsumerGroupOffsets("tried", Map.of(jobs, new OffsetAndMetadata(1)))
+                    .all());
+            standby.awaitCut();
+            assertThat(JavaClients.done(target.listGroups().all()))
+                    .extracting(GroupListing::groupId)
+                    .doesNotContain("readers");
+            JavaClients.done(target.alterConsumerGroupOffsets("tried", Map.of(jobs, new OffsetAndMetadata(3)))
+                    .all());
 
             standby.millrace("standby", "promote").assertSucceeded();
 
@@ -259,6 +275,8 @@ class StandbyContentsIT {
             assertThat(JavaClients.done(
                             target.listConsumerGroupOffsets("readers").partitionsToOffsetAndMetadata()))
                     .isEmpty();
+            assertThat(JavaClients.done(target.listConsumerGroupOffsets("tried").partitionsToOffsetAndMetadata()))
+                    .containsExactly(Map.entry(jobs, new OffsetAndMetadata(1)));
         }
     }
 

@@ -273,13 +273,19 @@ class StandbyGuardsIT {
             primary.cluster().awaitMetadata();
             writeOldRecord(primary, "table");
             standby.awaitCut();
-            assertThat(standby.millrace("standby", "promote").assertSucceeded().err())
-                    .contains("set the right one after a promotion");
+            assertThat(standby.read("table")).containsExactly("old");
+            assertThat(standby.millrace("standby", "promote", "--force")
+                            .assertFailed()
+                            .err())
+                    .contains("no cleanup policy here", "table");
+            standby.millrace("config", "set", "cleanup.policy=compact", "--topic", "table")
+                    .assertSucceeded();
+            standby.millrace("standby", "promote").assertSucceeded();
 
             assertThat(ownSettings(standby, "orders"))
                     .contains("retention.ms=604800000")
                     .noneMatch(setting -> setting.startsWith("cleanup.policy"));
-            assertThat(ownSettings(standby, "table")).contains("cleanup.policy=");
+            assertThat(ownSettings(standby, "table")).contains("cleanup.policy=compact");
             assertThat(standby.read("orders")).containsExactly("old");
             assertThat(standby.read("table")).containsExactly("old");
         }

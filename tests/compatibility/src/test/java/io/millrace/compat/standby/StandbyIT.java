@@ -91,6 +91,7 @@ class StandbyIT {
             broker.pause();
             ledger.await(5 + random.nextInt(20));
         }
+        commitAtEnd(lost, new TopicPartition(Ledger.EVENTS, 0));
         lost.kill();
         standby.cluster().brokers().forEach(StartedBroker::resume);
         ledger.stop();
@@ -102,8 +103,10 @@ class StandbyIT {
 
     private static void comeBack(Region returned, Region primary, Ledger ledger) {
         returned.startAgain();
-        var events = new TopicPartition(Ledger.EVENTS, 0);
-        long returnedEnd = commitAtEnd(returned, events);
+        returned.awaitStatus("was promoted by force");
+        assertRefusesRecords(returned);
+        assertThatThrownBy(() -> commitAtEnd(returned, new TopicPartition(Ledger.EVENTS, 0)))
+                .hasMessageContaining("policy");
         returned.follow(primary);
         returned.awaitStatus("ledger: Records here that the primary lacks", "--rewind");
         assertThat(returned.millrace("doctor").assertFailed().out()).contains("Topic ledger is not copied");
@@ -116,22 +119,18 @@ class StandbyIT {
         assertThat(Ledger.records(returned)).isEqualTo(Ledger.records(primary));
         ledger.check(returned, Long.MAX_VALUE);
         try (Admin admin = returned.clients().admin()) {
-            assertThat(JavaClients.at(
-                                    JavaClients.done(admin.listConsumerGroupOffsets(LOCAL_GROUP)
-                                            .partitionsToOffsetAndMetadata()),
-                                    events)
-                            .offset())
-                    .isLessThan(returnedEnd);
+            assertThat(JavaClients.done(
+                            admin.listConsumerGroupOffsets(LOCAL_GROUP).partitionsToOffsetAndMetadata()))
+                    .isEmpty();
         }
         assertThat(returned.millrace("topic", "unknown").assertSucceeded().out())
                 .contains(Ledger.TOPIC, Ledger.EVENTS);
     }
 
-    private static long commitAtEnd(Region region, TopicPartition partition) {
+    private static void commitAtEnd(Region region, TopicPartition partition) {
         try (var consumer = region.clients().consumer(Map.of("group.id", LOCAL_GROUP))) {
             long end = JavaClients.at(consumer.endOffsets(List.of(partition)), partition);
             consumer.commitSync(Map.of(partition, new OffsetAndMetadata(end)));
-            return end;
         }
     }
 

@@ -1,6 +1,5 @@
-package io.millrace.standby.director;
+package io.millrace.standby.machine;
 
-import io.millrace.client.ResourceReader;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.migration.cluster.TopicDefinition;
@@ -10,16 +9,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 
 /** The defaults of each running broker of a cluster for the keys of {@link PinnedDefaults}. Brokers can have different ones. */
-record BrokerDefaults(Collection<Map<String, String>> byBroker) {
-    static BrokerDefaults read(Admin admin) {
-        return new BrokerDefaults(new ResourceReader(admin)
-                .brokerConfigs().values().stream()
-                        .map(BrokerDefaults::topicValues)
-                        .toList());
+public record BrokerDefaults(Collection<Map<String, String>> byBroker) {
+    public static BrokerDefaults of(Collection<Config> brokers) {
+        return new BrokerDefaults(
+                brokers.stream().map(BrokerDefaults::topicValues).toList());
     }
 
     private static Map<String, String> topicValues(Config broker) {

@@ -1,4 +1,4 @@
-package io.millrace.standby.director;
+package io.millrace.standby.machine;
 
 import com.google.common.collect.Maps;
 import io.millrace.client.Pieces;

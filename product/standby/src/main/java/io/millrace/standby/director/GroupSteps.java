@@ -1,0 +1,215 @@
+package io.millrace.standby.director;
+
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Maps;
+import io.millrace.api.restore.TakeCutCall;
+import io.millrace.api.standby.StandbyStatus;
+import io.millrace.client.AdminResponses;
+import io.millrace.client.OffsetReader;
+import io.millrace.client.Pieces;
+import io.millrace.coordinator.share.ShareStateStore;
+import io.millrace.coordinator.share.StateBatch;
+import io.millrace.migration.MigrationException;
+import io.millrace.migration.cluster.ClusterCopy;
+import io.millrace.migration.cluster.ClusterPolicies;
+import io.millrace.migration.cluster.ClusterSnapshot;
+import io.millrace.migration.cluster.GroupCopy;
+import io.millrace.migration.cluster.GroupPositions;
+import io.millrace.standby.machine.ClusterCut;
+import io.millrace.standby.machine.GroupEdit;
+import io.millrace.standby.machine.GroupProgress;
+import io.millrace.standby.machine.SavedCut;
+import io.millrace.standby.machine.Step;
+import io.millrace.standby.operation.ReadFinishedJobsOperation.Queue;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.errors.GroupSubscribedToTopicException;
+import org.apache.kafka.common.errors.OperationNotAttemptedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes cuts, stores the saved one, and changes the groups of this cluster. Used by the director's thread. */
+final class GroupSteps {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupSteps.class);
+
+    private final Clusters clusters;
+    private final FinishedJobs jobs;
+
+    /** Knows when the next renewal is due. */
+    private final Supplier<ClusterCopy> renewals;
+
+    GroupSteps(Clusters clusters, ShareStateStore queues) {
+        this.clusters = clusters;
+        this.jobs = new FinishedJobs(clusters, queues);
+        this.renewals = Suppliers.memoize(clusters::newCopy);
+    }
+
+    private Admin admin() {
+        return clusters.own().admin();
+    }
+
+    ClusterCut takeCut(Step.Side side, List<String> topicIds) {
+        TakeCutCall.Cut cut;
+        try {
+            cut = clusters.of(side).admin().call(TakeCutCall.TYPE, new TakeCutCall.Request(topicIds));
+        } catch (OperationNotAttemptedException e) {
+            throw new MigrationException(
+                    (side == Step.Side.OTHER
+                                    ? "Records are copied, but the offsets of groups wait for a partition of the primary. "
+                                    : "The offsets of groups wait for a partition of this cluster. ")
+                            + e.getMessage(),
+                    e);
+        }
+        Map<Queue, List<StateBatch>> finished = jobs.read(side, cut.groups());
+        return new ClusterCut(
+                cut.ends(),
+                cut.groups().stream()
+                        .map(group -> new GroupProgress(
+                                group.name(),
+                                group.isShareGroup(),
+                                group.positions().stream()
+                                        .collect(Collectors.toMap(
+                                                TakeCutCall.Position::partition,
+                                                position -> new GroupProgress.Position(
+                                                        position.offset(),
+                                                        position.metadata(),
+                                                        finished.getOrDefault(
+                                                                new Queue(group.name(), position.partition()),
+                                                                List.of()))))))
+                        .toList());
+    }
+
+    /** An offset's metadata is the time of the cut. Its leader epoch is the number of unstable offsets, which version 1.2 neither sets nor reads. */
+    SavedCut savedCut() {
+        Map<TopicPartition, SavedCut.Point> points = new HashMap<>();
+        long timeMs = StandbyStatus.UNKNOWN;
+        for (var each : new OffsetReader(admin()).committed(SavedCut.GROUP).entrySet()) {
+            OffsetAndMetadata saved = each.getValue();
+            if (saved.metadata().matches("\\d{1,18}")) {
+                points.put(
+                        each.getKey(),
+                        new SavedCut.Point(
+                                saved.offset(),
+                                saved.leaderEpoch()
+                                        .map(unstable -> saved.offset() - unstable)
+                                        .orElse(StandbyStatus.UNKNOWN)));
+                timeMs = Math.max(timeMs, Long.parseLong(saved.metadata()));
+            }
+        }
+        return new SavedCut(points, timeMs);
+    }
+
+    void save(SavedCut changes) {
+        Map<TopicPartition, OffsetAndMetadata> offsets = Maps.transformValues(
+                changes.points(),
+                point -> new OffsetAndMetadata(
+                        point.end(),
+                        Optional.of(point.end() - point.stable())
+                                .filter(unstable -> point.stable() >= 0 && unstable <= Integer.MAX_VALUE)
+                                .map(Long::intValue),
+                        Long.toString(changes.timeMs())));
+        AdminResponses.await(admin().alterConsumerGroupOffsets(SavedCut.GROUP, new HashMap<>(offsets))
+                .all());
+    }
+
+    void deleteSavedCut() {
+        try {
+            AdminResponses.await(
+                    admin().deleteConsumerGroups(List.of(SavedCut.GROUP)).all());
+        } catch (GroupIdNotFoundException neverSaved) {
+            LOG.debug("No cut is stored", neverSaved);
+        }
+    }
+
+    /** Returns the groups that have refused. */
+    List<String> edit(List<GroupEdit> edits) {
+        Set<String> refused = new TreeSet<>();
+        for (GroupEdit edit : edits) {
+            GroupProgress group = edit.set();
+            if (tryDelete(edit) && new GroupCopy(admin(), clusters.warnings).overwrite(positions(group))) {
+                jobs.write(group);
+            } else {
+                refused.add(group.name());
+            }
+        }
+        return List.copyOf(refused);
+    }
+
+    private boolean tryDelete(GroupEdit edit) {
+        if (edit.deleted().isEmpty()) {
+            return true;
+        }
+        String name = edit.set().name();
+        var offsets = new OffsetReader(admin());
+        try {
+            if (edit.set().isShare()) {
+                AdminResponses.await(admin().deleteShareGroupOffsets(
+                                name,
+                                edit.deleted().stream()
+                                        .map(TopicPartition::topic)
+                                        .collect(Collectors.toSet()))
+                        .all());
+                if (edit.set().positions().isEmpty()
+                        && offsets.shareStates(name).isEmpty()) {
+                    AdminResponses.await(
+                            admin().deleteShareGroups(List.of(name)).all());
+                }
+            } else {
+                for (List<TopicPartition> piece : Pieces.of(edit.deleted())) {
+                    AdminResponses.await(admin().deleteConsumerGroupOffsets(name, Set.copyOf(piece))
+                            .all());
+                }
+                if (edit.set().positions().isEmpty() && offsets.committed(name).isEmpty()) {
+                    AdminResponses.await(
+                            admin().deleteConsumerGroups(List.of(name)).all());
+                }
+            }
+            return true;
+        } catch (GroupIdNotFoundException expired) {
+            return true;
+        } catch (GroupSubscribedToTopicException | GroupNotEmptyException hasMembers) {
+            return false;
+        }
+    }
+
+    private static GroupPositions positions(GroupProgress group) {
+        return new GroupPositions(
+                group.name(),
+                group.isShare(),
+                new HashMap<>(Maps.transformValues(
+                        group.positions(), position -> new OffsetAndMetadata(position.offset(), position.metadata()))));
+    }
+
+    /** Only consumer groups allow it. The others then refuse their edit again, which the status shows. */
+    void removeMembers(String group) {
+        try {
+            AdminResponses.await(
+                    admin().removeMembersFromConsumerGroup(group, new RemoveMembersFromConsumerGroupOptions())
+                            .all());
+        } catch (KafkaException | IllegalArgumentException e) {
+            LOG.debug("Cannot remove the members of the group {}", group, e);
+        }
+    }
+
+    void renew(List<GroupProgress> groups) {
+        renewals.get()
+                .renewOffsets(new ClusterSnapshot(
+                        List.of(),
+                        List.of(),
+                        groups.stream().map(GroupSteps::positions).toList(),
+                        ClusterPolicies.NONE));
+    }
+}

@@ -1,0 +1,79 @@
+package io.millrace.standby.director;
+
+import io.millrace.client.AdminResponses;
+import io.millrace.client.OffsetReader;
+import io.millrace.client.Pieces;
+import io.millrace.migration.records.PartitionRange;
+import io.millrace.migration.records.RawBatches;
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.protocol.TransactionMarker;
+import io.millrace.standby.machine.Step;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.AbortTransactionSpec;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTransactionsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TransactionListing;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
+
+/** Reads the logs of both clusters, and ends their transactions. Used by the director's thread. */
+record LogSteps(Clusters clusters) {
+    private static final int OFFSETS_TIMEOUT_MS = 3_000;
+
+    /** Leaves out the partitions that are not available. */
+    Map<TopicPartition, Long> offsets(Step.Side side, Step.Bound bound, List<TopicPartition> partitions) {
+        return new OffsetReader(clusters.of(side).admin())
+                .withTimeoutMs(OFFSETS_TIMEOUT_MS)
+                .leavingOut(RetriableException.class)
+                .list(
+                        partitions,
+                        bound == Step.Bound.START ? OffsetSpec.earliest() : OffsetSpec.latest(),
+                        bound == Step.Bound.STABLE ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED);
+    }
+
+    Map<TopicPartition, Long> firstCommits(List<PartitionRange> ranges) {
+        return ranges.stream().collect(Collectors.toMap(PartitionRange::partition, this::firstCommit));
+    }
+
+    private long firstCommit(PartitionRange range) {
+        PartitionRange rest = range;
+        while (rest.offsets() > 0) {
+            List<ByteBuffer> batches = clusters.own().read(rest);
+            for (ByteBuffer batch : batches) {
+                TransactionMarker marker =
+                        RecordBatchFormat.isControl(batch, 0) && RecordBatchFormat.recordCount(batch, 0) > 0
+                                ? TransactionMarker.read(batch, 0)
+                                : null;
+                if (marker != null && marker.commit()) {
+                    return RecordBatchFormat.baseOffset(batch, 0);
+                }
+            }
+            rest = rest.from(batches.isEmpty() ? rest.end() : RawBatches.endOffset(batches.getLast()));
+        }
+        return range.end();
+    }
+
+    /** Returns when the markers of the producers' transactions are written. */
+    void fence(Step.Side side, Optional<Set<Long>> producerIds) {
+        Admin admin = clusters.of(side).admin();
+        var options = new ListTransactionsOptions().filterProducerIds(producerIds.orElse(Set.of()));
+        List<String> ids = AdminResponses.await(admin.listTransactions(options).all()).stream()
+                .map(TransactionListing::transactionalId)
+                .toList();
+        Pieces.of(ids, String::length)
+                .forEach(piece ->
+                        AdminResponses.await(admin.fenceProducers(piece).all()));
+    }
+
+    void abort(List<AbortTransactionSpec> transactions) {
+        transactions.forEach(transaction -> AdminResponses.await(
+                clusters.own().admin().abortTransaction(transaction).all()));
+    }
+}

@@ -1,0 +1,76 @@
+package io.millrace.standby.machine;
+
+import io.millrace.api.standby.StandbyStatus;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.state.ClusterState;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The latest observations of both clusters, from which the status follows. No step compares with them to spare a change. Each field is replaced
+ * and never modified, so another thread can read a {@link #copy}.
+ */
+public final class Findings {
+    SavedCut saved = SavedCut.NONE;
+    Map<TopicPartition, Long> ownEnds = Map.of();
+    Map<TopicPartition, Long> primaryEnds = Map.of();
+
+    /** Empty until the topics have been compared with the primary's. The stored rows count until then. */
+    Optional<Map<String, TopicNote>> notes = Optional.empty();
+
+    /** The topics that are not copied, also those that a leader has stopped. */
+    Set<String> stopped = Set.of();
+
+    List<String> groupsBehind = List.of();
+
+    /** The reason why the primary cannot reach this cluster, or empty text. Absent until the primary has been asked. */
+    Optional<String> wayBack = Optional.empty();
+
+    String peerState = StandbyStatus.Peer.WAITING;
+    String peerProblem = "";
+
+    /** The parts of the state that feature level 11 cannot store. They are lost with the director. */
+    ClusterState unstored = ClusterState.EMPTY;
+
+    /** Of the last round, or empty. */
+    String failure = "";
+
+    boolean hasSucceeded;
+
+    /** The end of the last round without a failure, or the start of the machine, by the monotonic clock. */
+    long succeededMs;
+
+    /** The end of the last step, by the same clock. */
+    long activeMs;
+
+    public Findings(long steadyMs) {
+        succeededMs = steadyMs;
+        activeMs = steadyMs;
+    }
+
+    ClusterState state(ClusterImage image) {
+        return StandbyMarks.storesRoles(image) ? image.state() : unstored;
+    }
+
+    Findings copy() {
+        var copy = new Findings(succeededMs);
+        copy.saved = saved;
+        copy.ownEnds = ownEnds;
+        copy.primaryEnds = primaryEnds;
+        copy.notes = notes;
+        copy.stopped = stopped;
+        copy.groupsBehind = groupsBehind;
+        copy.wayBack = wayBack;
+        copy.peerState = peerState;
+        copy.peerProblem = peerProblem;
+        copy.unstored = unstored;
+        copy.failure = failure;
+        copy.hasSucceeded = hasSucceeded;
+        copy.activeMs = activeMs;
+        return copy;
+    }
+}

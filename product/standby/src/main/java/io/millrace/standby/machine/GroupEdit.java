@@ -1,0 +1,31 @@
+package io.millrace.standby.machine;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Changes a group of this cluster. A group that is left without offsets is deleted.
+ *
+ * @param deleted the partitions whose offsets are deleted first. A share group loses those of their whole topics
+ */
+public record GroupEdit(Set<TopicPartition> deleted, GroupProgress set) {
+    /** Returns the edit that gives a group the wanted positions in some partitions, unless it has them. */
+    static Optional<GroupEdit> between(GroupProgress present, GroupProgress wanted, Set<TopicPartition> partitions) {
+        Set<TopicPartition> deleted = present.positions().keySet().stream()
+                .filter(partition ->
+                        partitions.contains(partition) && !wanted.positions().containsKey(partition))
+                .collect(Collectors.toSet());
+        Map<TopicPartition, GroupProgress.Position> set = new HashMap<>(wanted.positions());
+        if (deleted.isEmpty()) {
+            present.positions()
+                    .forEach((partition, position) -> set.remove(partition, position.before(Long.MAX_VALUE)));
+        }
+        return deleted.isEmpty() && set.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new GroupEdit(deleted, new GroupProgress(wanted.name(), wanted.isShare(), set)));
+    }
+}

@@ -1,0 +1,77 @@
+package io.millrace.standby.machine;
+
+import io.millrace.api.standby.AnnounceRoleCall;
+import io.millrace.api.standby.DescribePrimaryCall;
+import io.millrace.api.standby.DescribePrimaryCall.Primary;
+import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.standby.PairRole;
+import io.millrace.metadata.standby.RoleEpoch;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Asks the other cluster for its state, and lets the higher epoch win before anything else is decided. */
+final class PeerContact {
+    private PeerContact() {}
+
+    /** Continues only if the address leads to the right cluster, and both have the same epoch. */
+    static Step describe(Situation at, boolean withDetails, Function<Primary, Step> then) {
+        var request = new DescribePrimaryCall.Request(
+                withDetails, at.ownId(), withDetails && at.progress().count() == 0);
+        return new Step.Describe(request, peer -> {
+            if (!peer.clusterId().equals(at.link.primaryId())) {
+                return Step.End.blocked(otherCluster(at, peer));
+            }
+            return at.hasEpochs(peer) ? agree(at, peer, then) : then.apply(peer);
+        });
+    }
+
+    private static String otherCluster(Situation at, Primary peer) {
+        return at.link.primaryAddress() + " is now the cluster " + peer.clusterId() + ", not the primary "
+                + at.link.primaryId()
+                + (StandbyMarks.link(at.image()).isEmpty()
+                        ? "."
+                        : ". Nothing is copied or deleted. If the primary is lost, run 'millrace standby promote --force'");
+    }
+
+    private static Step agree(Situation at, Primary peer, Function<Primary, Step> then) {
+        DescribePrimaryCall.Standing theirs = peer.standing().orElseThrow();
+        RoleEpoch own = at.role.epoch();
+        if (theirs.epoch().replaces(own)) {
+            List<String> ids = topicIds(
+                    peer.topics().values().stream().flatMap(topic -> Stream.of(topic.id(), topic.promotedFrom())));
+            return at.submit(
+                    PairRules.learn(at.image(), at.link, theirs.epoch(), ids).stream()
+                            .toList(),
+                    () -> Step.End.AGAIN);
+        }
+        if (own.replaces(theirs.epoch())
+                && (theirs.kind() != PairRole.Kind.DETACHED || own.primaryId().equals(peer.clusterId()))) {
+            List<String> ids = topicIds(CopyQueries.marked(at.image(), _ -> true).stream()
+                    .flatMap(topic -> Stream.of(
+                            topic.id().toString(),
+                            StandbyMarks.of(at.image(), topic.name()).sourceId())));
+            return new Step.Announce(
+                    new AnnounceRoleCall.Request(at.peerLink(), own, ids, false), () -> Step.End.AGAIN);
+        }
+        return then.apply(peer);
+    }
+
+    private static List<String> topicIds(Stream<String> ids) {
+        return ids.filter(id -> !id.isEmpty()).sorted().toList();
+    }
+
+    static boolean is(Primary peer, PairRole.Kind kind) {
+        return peer.standing().filter(standing -> standing.kind() == kind).isPresent();
+    }
+
+    /** Continues unless the primary has lost metadata that this cluster has copied. */
+    static Step requireHistory(Situation at, long primaryCount, Supplier<Step> then) {
+        return primaryCount >= at.progress().count()
+                ? then.get()
+                : Step.End.blocked(
+                        "The primary has lost metadata, as after a start from an older copy of its disks. Only new records are copied, and nothing is deleted."
+                                + " To keep the topics, users and ACLs of this cluster, run 'millrace standby promote --force'. To take the primary's, run 'millrace standby create' again");
+    }
+}

@@ -1,0 +1,193 @@
+package io.millrace.standby.machine;
+
+import com.google.common.collect.Maps;
+import com.google.common.hash.Hashing;
+import io.millrace.api.standby.DescribePrimaryCall;
+import io.millrace.api.standby.DescribePrimaryCall.Primary;
+import io.millrace.metadata.ElectionSettings;
+import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.access.UserGroups;
+import io.millrace.metadata.standby.CopyProgress;
+import io.millrace.migration.cluster.ClusterPolicies;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * Copies the users, ACLs, quotas and dynamic configuration of the primary, and their removal. A link with only some topics copies just the
+ * settings of their queues. Before anything changes here, it raises the count by which a primary from older disks is recognised.
+ */
+final class PolicyFollowing {
+    private static final Pattern DELETING = Pattern.compile("log\\.(retention\\..*|cleanup\\.policy)");
+
+    /** The names of the entries that give access. */
+    private static final Pattern ACCESS = Pattern.compile("(acl|member|user) .*", Pattern.DOTALL);
+
+    /** The count also rises without a change of the metadata, so that older disks are noticed if they lack only offsets or schemas. */
+    private static final long COUNT_INTERVAL_MS = 60_000;
+
+    private final Situation at;
+
+    // read at the start of each copy
+    private ClusterPolicies ofPrimary = ClusterPolicies.NONE;
+    private ClusterPolicies own = ClusterPolicies.NONE;
+
+    PolicyFollowing(Situation at) {
+        this.at = at;
+    }
+
+    private boolean isWholeCluster() {
+        return at.link.included().isEmpty();
+    }
+
+    /** @param queues gets the configuration of the chosen topics' share groups, if the link has only some topics */
+    Step read(Primary primary, Consumer<Map<ConfigResource, Map<String, String>>> queues, Supplier<Step> then) {
+        if (isWholeCluster()) {
+            return new Step.ReadPolicies(
+                    Step.Side.OTHER,
+                    theirs -> new Step.ReadPolicies(Step.Side.OWN, present -> found(theirs, present, then)));
+        }
+        return new Step.ReadQueues(
+                primary.topics().keySet().stream().filter(at::selects).collect(Collectors.toSet()), configs -> {
+                    queues.accept(configs);
+                    Map<ConfigResource, Map<String, String>> present = new HashMap<>();
+                    configs.keySet()
+                            .forEach(group -> present.put(group, at.image().configs(group)));
+                    return found(only(configs), only(present), then);
+                });
+    }
+
+    private static ClusterPolicies only(Map<ConfigResource, Map<String, String>> configs) {
+        return new ClusterPolicies(Set.of(), Map.of(), Map.of(), configs, UserGroups.EMPTY);
+    }
+
+    private Step found(ClusterPolicies theirs, ClusterPolicies present, Supplier<Step> then) {
+        ofPrimary = theirs;
+        own = present;
+        return then.get();
+    }
+
+    /** Stores the names of the entries before they are copied, so that none can outlast its removal from the primary. */
+    Step count(Primary primary, Supplier<Step> then) {
+        CopyProgress stored = at.progress();
+        long state = state(primary);
+        if (stored.count() > 0 && state == stored.state()) {
+            return then.get();
+        }
+        // A former primary has all that its standby had copied, and removes what that has removed since.
+        List<Long> digests = Stream.of(
+                        stored.digests().stream(),
+                        digests(primary).stream(),
+                        primary.progress().stream().flatMap(ofFormerStandby -> ofFormerStandby.digests().stream()),
+                        divergedAccess(primary).map(PolicyFollowing::digest))
+                .flatMap(part -> part)
+                .distinct()
+                .toList();
+        long completeMs = Math.max(
+                stored.completeMs(),
+                primary.progress().map(CopyProgress::completeMs).orElse(0L));
+        return new Step.Count(
+                stored.count(),
+                count -> PeerContact.requireHistory(
+                        at,
+                        count,
+                        () -> at.submit(
+                                List.of(StandbyMarks.store(stored.withMetadata(count, state, digests)
+                                        .completeAt(completeMs))),
+                                then)));
+    }
+
+    /** A rewind also ends the access that this cluster gave after the other had last copied it. */
+    private Stream<String> divergedAccess(Primary primary) {
+        boolean hadAll = primary.standing()
+                .flatMap(DescribePrimaryCall.Standing::formerSelection)
+                .filter(former -> former.included().isEmpty())
+                .isPresent();
+        return at.link.rewinds() && hadAll && at.progress().count() == 0
+                ? names(own, Descriptions.credentials(at.image())).filter(ACCESS.asMatchPredicate())
+                : Stream.empty();
+    }
+
+    Step copy(Primary primary, Supplier<Step> then) {
+        Set<Long> known = Set.copyOf(at.progress().digests());
+        Predicate<String> wasCopied = name -> known.contains(digest(name));
+        ClusterPolicies wanted = withOwnRetention();
+        ClusterPolicies replaced = own.only(wasCopied);
+        if (!isWholeCluster()) {
+            return wanted.equals(replaced) ? then.get() : new Step.CopyPolicies(wanted, replaced, then);
+        }
+        return at.submit(
+                UserCopy.commands(at.image(), at.link, primary.users(), user -> wasCopied.test(name(user))),
+                () -> new Step.CopyPolicies(wanted, replaced, () -> {
+                    CopyProgress stored = at.progress();
+                    List<Long> digests = digests(primary);
+                    return known.equals(Set.copyOf(digests))
+                            ? then.get()
+                            : at.submit(
+                                    List.of(StandbyMarks.store(
+                                            stored.withMetadata(stored.count(), stored.state(), digests))),
+                                    then);
+                }));
+    }
+
+    /** Topics that are no copies keep the defaults that decide when their records are deleted. The copies get the primary's values one by one. */
+    private ClusterPolicies withOwnRetention() {
+        if (!isWholeCluster()
+                || CopyQueries.marked(at.image(), mark -> !mark.isCopy()).isEmpty()) {
+            return ofPrimary;
+        }
+        Map<String, String> defaults =
+                new HashMap<>(ofPrimary.configs().getOrDefault(ElectionSettings.ALL_BROKERS, Map.of()));
+        defaults.keySet().removeIf(DELETING.asMatchPredicate());
+        defaults.putAll(Maps.filterKeys(
+                at.image().configs(ElectionSettings.ALL_BROKERS),
+                key -> DELETING.matcher(key).matches()));
+        Map<ConfigResource, Map<String, String>> configs = new HashMap<>(ofPrimary.configs());
+        configs.put(ElectionSettings.ALL_BROKERS, defaults);
+        return new ClusterPolicies(
+                ofPrimary.acls(), ofPrimary.quotas(), ofPrimary.users(), configs, ofPrimary.userGroups());
+    }
+
+    private List<Long> digests(Primary primary) {
+        return names(ofPrimary, isWholeCluster() ? primary.users() : List.of())
+                .map(PolicyFollowing::digest)
+                .sorted()
+                .toList();
+    }
+
+    private static Stream<String> names(ClusterPolicies policies, List<DescribePrimaryCall.Credential> users) {
+        return Stream.concat(policies.entryNames(), users.stream().map(PolicyFollowing::name));
+    }
+
+    private static String name(DescribePrimaryCall.Credential credential) {
+        return "user " + credential;
+    }
+
+    /** A sum does not depend on the order. */
+    private long state(Primary primary) {
+        return Stream.<Stream<?>>of(
+                        primary.topics().values().stream().map(topic -> topic.id() + ' ' + topic.partitions()),
+                        primary.users().stream().map(DescribePrimaryCall.Credential::salt),
+                        ofPrimary.entryNames(),
+                        Stream.of(
+                                "quotas " + ofPrimary.quotas().hashCode(),
+                                "settings " + primary.settings(),
+                                "interval " + at.now.timeMs() / COUNT_INTERVAL_MS))
+                .flatMap(parts -> parts)
+                .mapToLong(part -> digest(part.toString()))
+                .sum();
+    }
+
+    private static long digest(String name) {
+        return Hashing.sha256().hashString(name, StandardCharsets.UTF_8).asLong();
+    }
+}

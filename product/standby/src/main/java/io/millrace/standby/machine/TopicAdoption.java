@@ -1,0 +1,124 @@
+package io.millrace.standby.machine;
+
+import io.millrace.api.standby.DescribePrimaryCall;
+import io.millrace.api.standby.DescribePrimaryCall.Primary;
+import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.standby.CopyMark;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Turns topics of this cluster into copies: new ones, and those from the time when it was the primary, which may have to be rewound.
+ *
+ * @param isSelected says whether the link asks for a topic
+ * @param notes gets the topics that cannot become copies
+ */
+record TopicAdoption(Situation at, Primary primary, Predicate<String> isSelected, Map<String, TopicNote> notes) {
+    /** @param isUsed whether it may have producers and groups */
+    private record Decided(TopicImage topic, TopicStep step, boolean isUsed) {}
+
+    Step run(Supplier<Step> then) {
+        return decide(false, then);
+    }
+
+    private Step decide(boolean isFenced, Supplier<Step> then) {
+        List<TopicImage> candidates = CopyQueries.marked(at.image(), mark -> !mark.isCopy()).stream()
+                .filter(topic -> StandbyMarks.of(at.image(), topic.name()).isReadOnly()
+                        || (isSelected.test(topic.name()) && primary.topics().containsKey(topic.name())))
+                .toList();
+        return at.offsets(Step.Side.OWN, Step.Bound.END, CopyQueries.partitions(candidates), ends -> {
+            List<Decided> decided = candidates.stream()
+                    .filter(topic -> ends.keySet().containsAll(CopyQueries.partitions(topic)))
+                    .map(topic -> decide(topic, ends))
+                    .toList();
+            List<MetadataCommand.MarkChange> roles = new ArrayList<>();
+            decided.forEach(each -> {
+                if (each.step() instanceof TopicStep.Remark(CopyMark.Role role)) {
+                    roles.add(PairRules.remark(at.image(), each.topic(), role));
+                }
+            });
+            if (!roles.isEmpty()) {
+                return at.mark(roles, () -> decide(false, then));
+            }
+            // A transaction that is still open here must not end after the other cluster has decided about its records.
+            return !isFenced && !usedCopies(decided).isEmpty()
+                    ? Transactions.fenceOwn(at, () -> decide(true, then))
+                    : adopt(decided, then);
+        });
+    }
+
+    private Decided decide(TopicImage topic, Map<TopicPartition, Long> ends) {
+        List<TopicPartition> partitions = CopyQueries.partitions(topic);
+        var local = new TopicStep.Local(
+                topic.id().toString(),
+                StandbyMarks.of(at.image(), topic.name()),
+                CopyQueries.leaderEpoch(topic),
+                at.isCompacted(topic.name()),
+                partitions.stream()
+                        .map(partition -> ends.getOrDefault(partition, 0L))
+                        .toList(),
+                partitions.stream()
+                        .map(partition -> CopyQueries.uploaded(at.image(), topic, partition.partition()))
+                        .toList(),
+                isSelected.test(topic.name()));
+        Optional<DescribePrimaryCall.Source> source =
+                Optional.ofNullable(primary.topics().get(topic.name()));
+        return new Decided(
+                topic,
+                TopicStep.of(local, source, at.link.rewinds()),
+                local.ends().stream().anyMatch(end -> end > 0)
+                        || source.filter(local::sharesHistory).isPresent());
+    }
+
+    private static List<TopicImage> usedCopies(List<Decided> decided) {
+        return decided.stream()
+                .filter(each -> each.isUsed() && each.step() instanceof TopicStep.Copy)
+                .map(Decided::topic)
+                .toList();
+    }
+
+    private Step adopt(List<Decided> decided, Supplier<Step> then) {
+        List<TopicImage> used = usedCopies(decided);
+        List<MetadataCommand.MarkChange> marks = new ArrayList<>();
+        Map<TopicPartition, Long> limits = new HashMap<>();
+        List<TopicImage> incomplete = new ArrayList<>();
+        for (Decided each : decided) {
+            CopyMark present = StandbyMarks.of(at.image(), each.topic().name());
+            if (each.step() instanceof TopicStep.Copy(CopyMark mark, boolean isIncomplete)) {
+                marks.add(new MetadataCommand.MarkChange(each.topic().id(), present, mark));
+                CopyQueries.partitions(each.topic())
+                        .forEach(partition ->
+                                limits.put(partition, mark.rewind().offsets().get(partition.partition())));
+                if (isIncomplete) {
+                    incomplete.add(each.topic());
+                }
+            } else if (each.step() instanceof TopicStep.Conflict(String reason)) {
+                notes.put(each.topic().name(), TopicNote.stopped(reason));
+                if (present.isReadOnly() && at.link.rewinds() && !used.isEmpty()) {
+                    incomplete.add(each.topic()); // it keeps its part of the transactions that the others lose
+                }
+            }
+        }
+        return GroupFollowing.readOwn(
+                used,
+                groups -> GroupFollowing.claim(
+                        at,
+                        groups,
+                        () -> GroupRewind.run(
+                                groups,
+                                limits,
+                                obstacle -> obstacle.<Step>map(Step.End::blocked)
+                                        .orElseGet(() -> Transactions.findTopics(
+                                                Step.Side.OWN,
+                                                CopyQueries.partitions(incomplete),
+                                                names -> at.markIncomplete(names, () -> at.mark(marks, then)))))));
+    }
+}

@@ -1,0 +1,109 @@
+package io.millrace.standby.machine;
+
+import io.millrace.api.standby.DescribePrimaryCall;
+import io.millrace.metadata.standby.CopyMark;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** The next step for a topic of this cluster that is held or has the name of one of the primary's, and is no copy yet. Pure. */
+sealed interface TopicStep {
+    /** The topic gets this role. */
+    record Remark(CopyMark.Role role) implements TopicStep {}
+
+    /**
+     * The topic becomes a copy.
+     *
+     * @param isIncomplete whether it lacks records that the other topics of a former primary keep
+     */
+    record Copy(CopyMark mark, boolean isIncomplete) implements TopicStep {}
+
+    /** @param reason a sentence with the next step */
+    record Conflict(String reason) implements TopicStep {}
+
+    /**
+     * @param ends those of its partitions. They are final only if it is read-only, and its producers are fenced
+     * @param uploaded the ends of their records in the bucket
+     * @param isSelected whether the link asks for it
+     */
+    record Local(
+            String id,
+            CopyMark mark,
+            int leaderEpoch,
+            boolean isCompacted,
+            List<Long> ends,
+            List<Long> uploaded,
+            boolean isSelected) {
+        /** Whether the two topics have been copies of each other. */
+        boolean sharesHistory(DescribePrimaryCall.Source source) {
+            return source.promotedFrom().equals(id) || isPromotedFrom(source);
+        }
+
+        private boolean isPromotedFrom(DescribePrimaryCall.Source source) {
+            return mark.rewind().isPromotion() && mark.sourceId().equals(source.id());
+        }
+
+        /** Returns the offset up to which both have the same records. The later promotion counts, which has the higher leader epoch. */
+        long sharedEnd(DescribePrimaryCall.Source source, int index) {
+            return isPromotedFrom(source) && mark.rewind().leaderEpoch() > source.leaderEpoch()
+                    ? mark.rewind().endOf(index, -1).orElse(0)
+                    : source.sharedEnd(id, index);
+        }
+    }
+
+    /**
+     * A topic is held first, so that it gets no record between the check and the copy. A held one that the primary lacks becomes the copy of a
+     * deleted topic.
+     *
+     * @param mayTruncate whether the operator has asked for a rewind
+     */
+    static TopicStep of(Local local, Optional<DescribePrimaryCall.Source> ofPrimary, boolean mayTruncate) {
+        DescribePrimaryCall.Source source = ofPrimary.orElse(
+                new DescribePrimaryCall.Source(local.id(), local.ends().size(), 0, "", List.of()));
+        long surplus = IntStream.range(0, local.ends().size())
+                .mapToLong(index -> Math.max(0, local.ends().get(index) - local.sharedEnd(source, index)))
+                .sum();
+        TopicStep step = rewind(local, source, surplus, mayTruncate && local.isSelected());
+        if (local.mark().isReadOnly()) {
+            return local.isSelected() || (step instanceof Copy && ofPrimary.isPresent())
+                    ? step
+                    : new Remark(CopyMark.Role.WRITABLE);
+        }
+        if (local.sharesHistory(source) || (surplus == 0 && step instanceof Copy)) {
+            return new Remark(CopyMark.Role.HELD);
+        }
+        return surplus == 0
+                ? step
+                : new Conflict(
+                        "This cluster has a topic of this name with records of its own. Delete it here, or leave it out with --exclude.");
+    }
+
+    private static TopicStep rewind(Local local, DescribePrimaryCall.Source source, long surplus, boolean mayTruncate) {
+        if (surplus > 0 && !mayTruncate) {
+            return new Conflict("Records here that the primary lacks: " + surplus
+                    + ". To put them aside and copy the topic, run 'millrace standby create' again with --rewind.");
+        }
+        if (local.ends().size() > source.partitions()) {
+            return new Conflict(
+                    "It has more partitions here than in the primary. Add them there, or delete the topic here.");
+        }
+        List<Long> offsets = new ArrayList<>();
+        boolean isIncomplete = false;
+        for (int index = 0; index < local.ends().size(); index++) {
+            long end = local.ends().get(index);
+            long shared = local.sharedEnd(source, index);
+            // Compaction may have removed earlier values in favour of the records that are truncated.
+            long offset = local.isCompacted() && end > shared ? 0 : Math.min(end, shared);
+            if (local.uploaded().get(index) > offset) {
+                return new Conflict("Partition " + index + " cannot be truncated to offset " + offset
+                        + ", because later records are in the bucket. To copy the topic again, delete it here.");
+            }
+            offsets.add(offset);
+            isIncomplete |= offset < shared;
+        }
+        // The margin covers the elections until the mark is applied.
+        var rewind = new CopyMark.Rewind(local.leaderEpoch() + 100, offsets, false);
+        return new Copy(new CopyMark(CopyMark.Role.COPY, source.id(), source.leaderEpoch(), rewind), isIncomplete);
+    }
+}

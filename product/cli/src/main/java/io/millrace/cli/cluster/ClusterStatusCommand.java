@@ -48,11 +48,14 @@ import picocli.CommandLine.Command;
           millrace cluster status --json\
         """)
 final class ClusterStatusCommand extends AdminCommand {
+    /** Short, so that a broker that hangs does not delay the status. */
+    private static final int LEVELS_TIMEOUT_MS = 3_000;
+
     @Override
     protected void run(Admin admin) {
         ClusterDescription cluster = ClusterDescription.of(admin);
         List<Node> nodes = cluster.brokers().stream().map(Broker::node).toList();
-        FeatureLevels levels = FeatureLevels.of(admin, nodes);
+        FeatureLevels levels = FeatureLevels.of(admin, nodes, LEVELS_TIMEOUT_MS);
         List<Integer> silent = silent(cluster, levels);
         List<Node> answering =
                 nodes.stream().filter(node -> !silent.contains(node.id())).toList();
@@ -142,13 +145,14 @@ final class ClusterStatusCommand extends AdminCommand {
                             : broker.role().name().toLowerCase(Locale.ROOT),
                     program == null ? null : program.text());
         }
-        return table.text()
-                + '\n'
-                + partitionHealth(cluster, silent(cluster, levels))
-                + (levels.canUpgrade()
-                        ? "All brokers support feature level " + levels.highestCommon()
-                                + ". Enable it with: millrace cluster upgrade --yes\n"
-                        : "");
+        return table.text() + '\n' + partitionHealth(cluster, silent(cluster, levels)) + upgradeAdvice(cluster, levels);
+    }
+
+    private static String upgradeAdvice(ClusterDescription cluster, FeatureLevels levels) {
+        return levels.canUpgrade()
+                ? levels.support(cluster.brokers().stream().map(Broker::node).toList())
+                        + " Enable it with: millrace cluster upgrade --yes\n"
+                : levels.unfinishedUpgrade().map(advice -> advice + '\n').orElse("");
     }
 
     private static String state(Broker broker) {

@@ -1,11 +1,15 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
+import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import org.apache.kafka.common.Node;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -31,9 +35,18 @@ final class ClusterUpgradeCommand extends AdminCommand {
 
     @Override
     protected void run(Admin admin) {
-        FeatureLevels levels =
-                FeatureLevels.of(admin, await(admin.describeCluster().nodes()));
+        Collection<Node> brokers = allBrokers(admin);
+        FeatureLevels levels = FeatureLevels.of(admin, brokers, client.timeoutMs());
+        if (levels.supported().isEmpty()) {
+            throw CliException.failed(
+                    "No broker has reported its feature level in time. Run 'millrace doctor', or raise --timeout.");
+        }
         boolean execute = !confirmation.isDryRun();
+        Optional<String> unfinished = levels.unfinishedUpgrade();
+        if (execute && unfinished.isPresent()) {
+            throw CliException.failed(
+                    "The cluster stays at feature level " + levels.cluster() + ". " + unfinished.get());
+        }
         if (execute && levels.canUpgrade()) {
             confirmation.ask(() -> "This raises the feature level from " + levels.cluster() + " to "
                     + levels.highestCommon() + ". It cannot be lowered, and older brokers cannot start afterwards.");
@@ -42,22 +55,22 @@ final class ClusterUpgradeCommand extends AdminCommand {
                     .all());
         }
         printResult(
-                text(levels, execute),
+                text(levels, brokers, execute),
                 "level",
                 execute ? levels.highestCommon() : levels.cluster(),
                 "possible",
                 levels.highestCommon());
     }
 
-    private String text(FeatureLevels levels, boolean executed) {
+    private String text(FeatureLevels levels, Collection<Node> brokers, boolean executed) {
         if (!levels.canUpgrade()) {
-            return "The cluster has feature level " + levels.cluster() + ", the highest that all brokers support.";
+            return "The cluster has feature level " + levels.cluster() + ", the highest that all brokers support."
+                    + levels.unfinishedUpgrade().map(advice -> ' ' + advice).orElse("");
         }
         return executed
                 ? "The cluster now has feature level " + levels.highestCommon() + "."
-                : "The cluster has feature level " + levels.cluster() + ". All brokers support "
-                        + levels.highestCommon()
-                        + ": run this again with " + confirmation.executeOption()
+                : "The cluster has feature level " + levels.cluster() + ". " + levels.support(brokers)
+                        + " Run this again with " + confirmation.executeOption()
                         + " to enable it. It cannot be lowered.";
     }
 }

@@ -2,8 +2,10 @@ package io.millrace.cli.cluster;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
+import io.millrace.system.Amounts;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -25,15 +27,14 @@ import org.jspecify.annotations.Nullable;
  */
 record FeatureLevels(int cluster, Map<Integer, Integer> supported) {
     static final String FEATURE = "millrace.version";
-    private static final int TIMEOUT_MS = 3_000;
 
     /** Asks all running brokers at the same time. */
-    static FeatureLevels of(Admin admin, Collection<Node> brokers) {
+    static FeatureLevels of(Admin admin, Collection<Node> brokers, int timeoutMs) {
         Map<Integer, KafkaFuture<FeatureMetadata>> responses = new HashMap<>();
         for (Node broker : brokers) {
             if (!broker.isFenced()) {
                 DescribeFeaturesOptions options = new DescribeFeaturesOptions().nodeId(broker.id());
-                options.timeoutMs(TIMEOUT_MS);
+                options.timeoutMs(timeoutMs);
                 responses.put(broker.id(), admin.describeFeatures(options).featureMetadata());
             }
         }
@@ -62,12 +63,43 @@ record FeatureLevels(int cluster, Map<Integer, Integer> supported) {
         }
     }
 
-    /** The highest level that all brokers support. */
+    /** The highest level that all responding brokers support. */
     int highestCommon() {
         return supported.values().stream().mapToInt(Integer::intValue).min().orElse(cluster);
     }
 
     boolean canUpgrade() {
         return highestCommon() > cluster;
+    }
+
+    /** Names the brokers that keep the cluster from a level that others support. Empty unless an upgrade has stopped halfway. */
+    Optional<String> unfinishedUpgrade() {
+        int highest = supported.values().stream().max(Integer::compare).orElse(cluster);
+        if (canUpgrade() || highest <= cluster) {
+            return Optional.empty();
+        }
+        List<Integer> older = supported.entrySet().stream()
+                .filter(broker -> broker.getValue() < highest)
+                .map(Map.Entry::getKey)
+                .toList();
+        return Optional.of("Feature level " + highest + " needs the new program on " + Amounts.brokers(older)
+                + ". Finish the upgrade, and then run: millrace cluster upgrade --yes");
+    }
+
+    /**
+     * Says which brokers support {@link #highestCommon}. The version of a broker that does not respond is unknown.
+     *
+     * @param brokers all brokers of the cluster, also fenced ones
+     */
+    String support(Collection<Node> brokers) {
+        List<Integer> absent = brokers.stream()
+                .map(Node::id)
+                .filter(id -> !supported.containsKey(id))
+                .toList();
+        return absent.isEmpty()
+                ? "All brokers support feature level " + highestCommon() + '.'
+                : "The responding brokers support feature level " + highestCommon()
+                        + ". The cluster refuses it unless the last start of " + Amounts.brokers(absent)
+                        + " was with the new program too.";
     }
 }

@@ -59,6 +59,7 @@ class ClusterCommandsTest {
                          3  d:9092      -     pending since 1970-01-01T00:00:05Z      -        0         0  -         -
 
                     Without a leader: 1 partition (orders-1).
+                    Feature level 3 needs the new program on broker 1. Finish the upgrade, and then run: millrace cluster upgrade --yes
                     """);
     }
 
@@ -68,6 +69,29 @@ class ClusterCommandsTest {
 
         assertThat(ClusterStatusCommand.text(cluster(List.of()), levels, Map.of(), Set.of()))
                 .contains("All partitions have a leader", "feature level 3", "millrace cluster upgrade --yes");
+    }
+
+    @Test
+    void claimsSupportOfAllBrokersOnlyIfAllRespond() {
+        FeatureLevels levels = new FeatureLevels(2, Map.of(0, 3, 1, 3));
+
+        assertThat(levels.support(List.of(LEADER.node(), RUNNING.node())))
+                .isEqualTo("All brokers support feature level 3.");
+        assertThat(levels.support(List.of(LEADER.node(), RUNNING.node(), STOPPED.node())))
+                .contains("last start of broker 2")
+                .doesNotContain("All brokers");
+    }
+
+    @Test
+    void upgradeIsUnfinishedOnlyWhileOlderBrokersHoldTheLevelBack() {
+        assertThat(new FeatureLevels(2, Map.of(0, 2, 1, 3, 2, 2))
+                        .unfinishedUpgrade()
+                        .orElseThrow())
+                .contains("brokers 0, 2");
+        assertThat(new FeatureLevels(2, Map.of(0, 2, 1, 2)).unfinishedUpgrade()).isEmpty();
+        assertThat(new FeatureLevels(2, Map.of(0, 3, 1, 3)).unfinishedUpgrade()).isEmpty();
+        assertThat(new FeatureLevels(3, Map.of(0, 3, 1, 3)).unfinishedUpgrade()).isEmpty();
+        assertThat(new FeatureLevels(2, Map.of(0, 3, 1, 4)).unfinishedUpgrade()).isEmpty();
     }
 
     @Test

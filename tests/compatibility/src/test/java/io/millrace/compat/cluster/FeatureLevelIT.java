@@ -34,6 +34,9 @@ class FeatureLevelIT {
             assertThat(level(admin)).as("level that both brokers support").isEqualTo(OLD);
             assertThatThrownBy(() -> raiseLevel(admin))
                     .hasStackTraceContaining("Broker 0 does not support feature level " + NEW);
+            var halfway = second.millrace("cluster", "upgrade", "--yes");
+            assertThat(halfway.exitCode()).isEqualTo(1);
+            assertThat(halfway.err()).contains("stays at feature level " + OLD, "new program on broker 0");
 
             first.stop();
             first.featureLevel(NEW);

@@ -5,7 +5,6 @@ import io.millrace.api.report.ActivityReport;
 import io.millrace.api.report.StoreRow;
 import io.millrace.api.report.VerifyCall.Target;
 import io.millrace.api.report.VerifyRow;
-import io.millrace.cli.command.CliException;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
@@ -31,7 +30,6 @@ record StoreVerification(List<VerifyRow> brokers, ActivityReport<ObjectLoss> los
         if (!hasStore) {
             return new StoreVerification(List.of(), new ActivityReport<>(List.of(), List.of(), false));
         }
-        var _ = losses(admin, topic); // fails if the broker is too old
         VerifyProgress progress = check.apply(downloads ? Target.READ_OBJECTS : Target.FIND_OBJECTS);
         if (progress.sum(VerifyRow::rebuiltIndexes) > 0
                 && !losses(admin, topic).rows().isEmpty()) {
@@ -42,10 +40,7 @@ record StoreVerification(List<VerifyRow> brokers, ActivityReport<ObjectLoss> los
     }
 
     private static ActivityReport<ObjectLoss> losses(Admin admin, String topic) {
-        return ActivityClient.find(admin, Subject.LOST_OBJECTS, topic, ObjectLoss.class)
-                .orElseThrow(
-                        () -> CliException.failed(
-                                "The object store was not checked, because the broker runs an older Millrace. Run this again after its upgrade."));
+        return ActivityClient.read(admin, Subject.LOST_OBJECTS, topic, ObjectLoss.class);
     }
 
     boolean hasRepaired() {

@@ -112,7 +112,7 @@ public interface ConsoleView {
     void requireOnCluster(AclOperation operation);
 
     /**
-     * Sends a Kafka request as the user. Another broker may be too old to check the user's permission, so the caller requires it first.
+     * Sends a Kafka request as the user. The receiving broker checks the user's permission.
      *
      * @throws ThrottledException without sending a Produce request, if the user has to wait for the quota of that broker
      */

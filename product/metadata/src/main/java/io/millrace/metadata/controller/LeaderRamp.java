@@ -41,7 +41,7 @@ public final class LeaderRamp {
         pauseNanos = Math.min(MAX_PAUSE_NANOS, intervalNanos / PAUSES_PER_INTERVAL);
     }
 
-    /** @param latencyNanos the recent mean of one broker's produce requests; 0 if it had none, or is too old to report it */
+    /** @param latencyNanos the recent mean of one broker's produce requests; 0 if it had none */
     synchronized void report(long latencyNanos) {
         if (latencyNanos <= 0) {
             return;

@@ -159,7 +159,6 @@ final class RestoreTarget {
 
     private Optional<RestoreOrigin> send(RestoreCall call) {
         return RequestRetries.call(() -> logs.admin().find(RestoreCall.TYPE, call))
-                .orElseThrow(() ->
-                        new UnsupportedVersionException("The broker has no remote.storage.url, or is too old for it"));
+                .orElseThrow(() -> new UnsupportedVersionException("The broker has no remote.storage.url"));
     }
 }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores checkpoints in the metadata of committed offsets, as in {@code millrace-sql/1 into=counts window=60000 query=1f0c22ab partitions=0
- * offset=7 time=0 written=0 counted=9 dropped=0}. An offset without its own metadata was reset by a user. Only version 1.0 reads
- * {@code partitions}: it applies {@code --from} to so many.
+ * offset=7 time=0 written=0 counted=9 dropped=0}. An offset without its own metadata was reset by a user. The field
+ * {@code partitions} is unused, but version 1.2 requires it.
  */
 final class GroupCheckpoints {
     private static final String PREFIX = "millrace-sql/";

@@ -343,13 +343,11 @@ class ConnectCommandsTest {
         root.run("connector create " + file);
         root.run("connector pause moved");
         produce("moved", "a", "b");
-
         root.run(ExitCode.USAGE, "connector create --replace --set commits=maybe " + file);
         assertThat(root.run("connector create --replace --set file=" + next + ' ' + file))
                 .contains("paused");
         assertThat(describe("moved").path("tasks")).isEmpty();
         root.run("connector resume moved");
-
         eventually(() -> assertThat(next).exists().content().hasLineCount(2));
         assertThat(old).doesNotExist();
         assertThat(root.run("cluster changes"))

@@ -17,7 +17,11 @@ export function cluster(page) {
     heading('Cluster', mayOnCluster('ALTER') && button('Rebalance', rebalance, 'primary')),
     live(page, async () => {
       const state = await get('cluster');
-      return [card('Brokers', brokers(state.brokers)), card('Disks', disks(state.directories)),
+      const silent = state.brokers.filter(each => !each.running && !each.fenced).map(each => each.id);
+      return [silent.length > 0 && problem({
+        level: 'error', title: `No answer from ${brokerNames(silent).toLowerCase()}`,
+        action: 'Leaders and in-sync replicas may be out of date. The cluster can replace them only while a majority of its brokers runs.',
+      }), card('Brokers', brokers(state.brokers)), card('Disks', disks(state.directories)),
         state.racks.length > 0 && card('Traffic between racks', racks(state.racks))];
     }),
     card('Moves and lagging replicas', live(page, moves, 2000)),

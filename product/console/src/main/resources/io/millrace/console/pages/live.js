@@ -22,7 +22,7 @@ export function live(page, load, intervalMs = 5000) {
     loading.remove();
     if (failure.textContent !== problem) show(failure, problem);
     failure.hidden = false;
-    if (loadedMs && content.parentElement === element) element.append(h('details', {}, h('summary', {}, `Show the state of ${time(loadedMs)}`), content));
+    if (loadedMs && content.parentElement === element) element.append(h('details', { class: 'outdated' }, h('summary', {}, `Show the state of ${time(loadedMs)}`), content));
   }
 
   function tick() {

@@ -38,7 +38,6 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -73,6 +72,12 @@ abstract class ConsoleJobChecks {
         browser.acceptAnyCertificate();
         broker.awaitReady();
         Map<String, String> security = new HashMap<>();
+        if (listener == SecurityProtocol.SSL) { // the broker writes the file only for its user admin
+            Files.writeString(
+                    clientFile(),
+                    "security.protocol=SSL\nssl.truststore.type=PEM\nssl.truststore.location=%s\nbootstrap.servers=%s\n"
+                            .formatted(broker.home().resolve("data/meta/ca.pem"), broker.bootstrap()));
+        }
         if (listener != SecurityProtocol.PLAINTEXT) {
             Utils.loadProps(clientFile().toString())
                     .forEach((key, value) -> security.put(key.toString(), value.toString()));
@@ -328,7 +333,7 @@ abstract class ConsoleJobChecks {
 
     @Test
     void tellsALiteralAclFromAPrefixInTheChanges() {
-        Assumptions.assumeTrue(hasLogins(), "the first ACL would restrict the other tests");
+
         var entry = new AccessControlEntry("User:bob", "*", AclOperation.READ, AclPermissionType.ALLOW);
         var literal = new AclBinding(new ResourcePattern(ResourceType.TOPIC, "hr.*", PatternType.LITERAL), entry);
         JavaClients.done(colleague.createAcls(List.of(literal)).all());
@@ -344,7 +349,12 @@ abstract class ConsoleJobChecks {
 
     @Test
     void logoutClearsTheOtherTabs() {
-        Assumptions.assumeTrue(hasLogins(), "nobody can log out");
+        if (!hasLogins()) {
+            browser.open(address);
+            browser.awaitText("Brokers running");
+            assertThat(browser.text()).doesNotContain("Log out");
+            return;
+        }
         String topic = clients.createTopic("private", 1);
         produce(topic, "confidential");
         browser.open(address + "topics");

@@ -84,8 +84,9 @@ class ConsoleListenersIT {
             third.kill();
 
             browser.awaitText("1 of 3");
+            browser.awaitText("a majority of the voters does not answer");
             browser.press("Cluster");
-            browser.awaitText("does not answer");
+            browser.awaitText("may be out of date");
             assertThat(browser.text()).containsOnlyOnce("running");
             first.kill();
         }
@@ -147,8 +148,9 @@ class ConsoleListenersIT {
                 assertThat(files.resolve("old")).isEmptyFile();
 
                 produce(topic, "no JSON");
-                browser.awaitText("failed");
+                browser.awaitText("The workers do not restart it");
                 control("Pause", "paused");
+                assertThat(browser.text()).contains("failed");
                 control("Resume", "Pause");
 
                 browser.press("Edit");

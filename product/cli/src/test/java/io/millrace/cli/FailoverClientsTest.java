@@ -59,13 +59,30 @@ class FailoverClientsTest {
             eventually(() -> assertThat(at(west, eastFile).run(ExitCode.FAILED, "whoami"))
                     .contains("Authentication failed"));
 
-            eventually(() -> assertThat(inWest.run("standby status")).contains("can lose 0 records"));
-            inWest.run("standby promote");
+            assertDrillChangesNothing(inEast, inWest, at(west, late));
+            assertThat(inWest.run("standby promote")).contains("is now its standby");
+            assertThat(inWest.run("standby status")).contains("follows it");
 
             Path newest = createUser(inWest, "newest");
             eventually(() -> assertThat(at(east, newest).run("whoami")).contains("newest"));
             assertThat(at(west, early).run("whoami")).contains("early");
+
+            inEast.run("standby promote --force --detach");
+            assertThat(createUser(inEast, "alone")).content().doesNotContain("other cluster");
         }
+    }
+
+    private static void assertDrillChangesNothing(
+            InProcessCommands primary, InProcessCommands standby, InProcessCommands userOfStandby) {
+        eventually(() -> assertThat(standby.run("standby promote --dry-run"))
+                .contains("passes all checks", "can lose 0 records", "in the last", "Nothing was changed"));
+        assertThat(standby.run("standby promote --dry-run --force --json"))
+                .contains("\"refusals\":[]", "\"atRisk\":0", "\"lagMs\":");
+        assertThat(primary.run(ExitCode.FAILED, "standby promote --dry-run")).contains("no standby");
+        primary.run("acl add --user late --cluster --describe");
+        eventually(() -> assertThat(userOfStandby.run("standby status")).contains("following"));
+        assertThat(userOfStandby.run(ExitCode.FAILED, "standby promote --dry-run"))
+                .containsIgnoringCase("alter");
     }
 
     private void assertAddsTrust(InProcessCommands cluster, Path file, BrokerServer other) throws IOException {

@@ -1,134 +1,197 @@
 package io.millrace.cli.migration;
 
+import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.api.standby.PromoteStandbyCall;
+import io.millrace.api.standby.PromoteStandbyCall.Request;
 import io.millrace.api.standby.StandbyStatus;
+import io.millrace.api.standby.StandbyStatus.Peer;
+import io.millrace.api.standby.StandbyStatus.Refusal;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.client.ClusterAdmin;
-import io.millrace.system.Amounts;
 import io.millrace.system.UntrustedText;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code millrace standby promote}. */
+/** {@code millrace standby promote}. The brokers decide whether a promotion may begin, and carry it out. */
 @Command(name = "promote", header = "Make this standby the primary.", description = """
         The primary stops taking records for the copied topics, this cluster copies the rest, and the two exchange their roles.
-        No acknowledged record is lost. The brokers go on if the command is interrupted. Run it again to wait for them.\
+        No acknowledged record is lost. The command succeeds when the former primary follows. The brokers go on if it is interrupted.
+        Run it again to wait for them.
+
+        --dry-run is a drill: it makes all checks, shows what a forced promotion can lose, and exits with 1 if the promotion would be refused.\
         """, footer = """
         Examples:
+          millrace standby promote --dry-run
           millrace standby promote
           millrace standby promote --force\
         """)
 final class StandbyPromoteCommand extends StandbySubcommand {
-    private static final long POLL_MS = 100;
-    private static final long LAG_MS_MAX = 30_000;
-    private static final long START_NANOS = TimeUnit.SECONDS.toNanos(20);
-    private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final Duration FOLLOW_MIN = Duration.ofMinutes(1);
 
     @Option(
             names = "--force",
             description = "Do not wait for the primary, which is lost. Its latest records are lost too.")
     boolean isForced;
 
+    @Option(
+            names = Refusal.PARTIAL_OPTION,
+            description = "With --force: go on although a topic lacks its part of some transactions.")
+    boolean allowsPartialTransactions;
+
+    @Option(
+            names = "--detach",
+            description =
+                    "With --force: end the pair, so that both clusters take records. Also for a cluster that is no standby.")
+    boolean detaches;
+
     @Mixin
     Confirmation confirmation = new Confirmation();
 
     @Override
     int run(ClusterAdmin admin, Map<String, Object> properties) {
-        StandbyStatus status = isForced ? statusAfterStart(admin) : statusAfterCatchingUp(admin);
+        if (!isForced && (allowsPartialTransactions || detaches)) {
+            throw CliException.usage((detaches ? "--detach" : Refusal.PARTIAL_OPTION) + " needs --force.");
+        }
+        var request = new Request(isForced, allowsPartialTransactions, detaches);
+        var watch = new PromotionWatch(() -> status(admin), this::printStatus);
+        StandbyStatus status = watch.awaitReady(request);
         if (status.state().equals(StandbyStatus.NONE)) {
-            printResult("This cluster is no standby, so its topics take records.", "promoted", false);
-            return ExitCode.DONE;
+            return detaches ? detach(admin, status.peer(), request) : alreadyPrimary(watch, status.peer());
+        }
+        List<String> refusals = refusals(admin, status, request);
+        String change = change(status, showHeldBack(status));
+        if (confirmation.isDryRun()) {
+            return drill(admin, status, refusals, change);
         }
         if (isForced) {
-            err().println(possibleLoss(status) + " Keep clients away from the old primary: it is not told.");
-            status.topics().stream()
-                    .filter(topic ->
-                            !topic.problem().isEmpty() && !topic.state().equals(StandbyStatus.DELETED))
-                    .forEach(topic -> err().println(topic.name() + ": " + topic.problem()));
-            groupsBehind(status).ifPresent(err()::println);
-            err().flush();
-        } else if (!status.state().equals(StandbyStatus.PROMOTING) && hasStopped(status)) {
-            throw CliException.failed(
-                    "The copy has stopped, so a planned switch would lose records. See 'millrace standby status', or add --force.");
-        } else if (isBehind(status)) {
-            throw CliException.failed(
-                    "This cluster has not caught up, and neither cluster would take records until it has. Wait until 'millrace standby status' shows less than "
-                            + Amounts.duration(LAG_MS_MAX) + '.');
-        } else if (lacksOffsets(status)) {
-            throw CliException.failed(groupsBehind(status).orElseThrow() + " Then run this command again.");
+            showLoss(status);
         }
-        String advice = showHeldBack(status)
-                ? " To apply the delayed changes first, run 'millrace standby create' again with --keep 0s, and afterwards with the former time."
-                : "";
-        if (!isConfirmed(
-                confirmation,
-                () -> (isForced
-                                ? "This promotes this cluster without its primary."
-                                : "This makes the topics of " + status.primaryAddress()
-                                        + " read-only, and promotes this cluster.")
-                        + advice)) {
-            return ExitCode.DONE;
+        if (!refusals.isEmpty()) {
+            throw CliException.failed(String.join("\n", refusals));
         }
-        admin.call(PromoteStandbyCall.TYPE, new PromoteStandbyCall.Request(isForced));
-        awaitEnd(admin);
-        printResult(
-                "This cluster is promoted. "
-                        + (isForced
-                                ? "Its copies are now ordinary topics, which it keeps. When the old primary returns, run this there:\n  millrace standby create --from THIS-CLUSTER --rewind"
-                                        + options(status.selection())
-                                : status.primaryAddress() + " is now its standby."),
-                "promoted",
-                true);
+        confirmation.ask(() -> change);
+        admin.call(PromoteStandbyCall.TYPE, request);
+        watch.awaitEnd();
+        printResult("This cluster is promoted. " + finish(admin, watch, status), "promoted", true);
         return ExitCode.DONE;
     }
 
-    /** A standby that has just started needs its coordinator to know what it can lose. */
-    private StandbyStatus statusAfterStart(ClusterAdmin admin) {
-        return awaitStatus(
-                admin,
-                START_NANOS,
-                status -> status.state().equals(StandbyStatus.STARTING) && status.lagMs() == StandbyStatus.UNKNOWN);
-    }
-
-    /** Gives a standby that has just started some seconds, and also groups whose members have just left. */
-    private StandbyStatus statusAfterCatchingUp(ClusterAdmin admin) {
-        return awaitStatus(
-                admin, CATCH_UP_NANOS, status -> (isBehind(status) || lacksOffsets(status)) && !hasStopped(status));
-    }
-
-    private static StandbyStatus awaitStatus(ClusterAdmin admin, long waitNanos, Predicate<StandbyStatus> waits) {
-        long endNanos = System.nanoTime() + waitNanos;
-        StandbyStatus status = status(admin);
-        while (waits.test(status) && System.nanoTime() - endNanos < 0) {
-            Utils.sleep(POLL_MS);
-            status = status(admin);
+    private List<String> refusals(ClusterAdmin admin, StandbyStatus status, Request request) {
+        List<String> reasons = new ArrayList<>(reasons(status.refusals(request)));
+        if (!isForced && PairedClients.describe(admin).isEmpty()) {
+            reasons.add(
+                    "Brokers of version 1.2 cannot check a planned switch. Upgrade this cluster first, or use the command of that version.");
         }
-        return status;
+        return reasons;
     }
 
-    private static boolean hasStopped(StandbyStatus status) {
-        return !status.problem().isEmpty() || !status.stoppedTopics().isEmpty();
+    private String change(StandbyStatus status, boolean hasDelayedChanges) {
+        String advice = hasDelayedChanges
+                ? " To apply the delayed changes first, run 'millrace standby create' again with --keep 0s, and afterwards with the former time."
+                : "";
+        return (isForced
+                        ? "This promotes this cluster without its primary."
+                        : "This makes the topics of " + status.primaryAddress()
+                                + " read-only, and promotes this cluster.")
+                + advice;
     }
 
-    private static boolean isBehind(StandbyStatus status) {
-        return !List.of(StandbyStatus.NONE, StandbyStatus.PROMOTING).contains(status.state())
-                && (status.lagMs() == StandbyStatus.UNKNOWN || status.lagMs() > LAG_MS_MAX);
+    private int drill(ClusterAdmin admin, StandbyStatus status, List<String> refusals, String change) {
+        // The status needs fewer permissions than a promotion. This call needs the same ones.
+        admin.call(DescribePrimaryCall.TYPE, new DescribePrimaryCall.Request(false, "", false));
+        String kind = isForced ? "A forced promotion" : "A planned switch";
+        List<String> lines = new ArrayList<>();
+        lines.add(refusals.isEmpty() ? kind + " passes all checks. " + change : kind + " would be refused:");
+        refusals.forEach(reason -> lines.add("  " + reason));
+        lines.add(possibleLoss(status));
+        lines.addAll(harms(status));
+        lines.add("Nothing was changed.");
+        printTextOrJson(
+                String.join("\n", lines) + '\n',
+                JsonText.object(
+                        "dryRun",
+                        true,
+                        "change",
+                        change,
+                        "refusals",
+                        refusals,
+                        "atRisk",
+                        orNull(status.atRisk()),
+                        "lagMs",
+                        orNull(status.lagMs())));
+        return refusals.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
     }
 
-    private static boolean lacksOffsets(StandbyStatus status) {
-        return !status.state().equals(StandbyStatus.PROMOTING)
-                && !status.groupsBehind().isEmpty();
+    private void showLoss(StandbyStatus status) {
+        err().println(possibleLoss(status)
+                + (detaches ? "" : " Keep clients away from the old primary: it takes records until it is told."));
+        harms(status).forEach(err()::println);
+        err().flush();
+    }
+
+    /** Returns what else a forced promotion would leave behind. */
+    private static List<String> harms(StandbyStatus status) {
+        Stream<String> ofTopics = status.topics().stream()
+                .filter(topic -> !topic.problem().isEmpty() && !topic.state().equals(StandbyStatus.DELETED))
+                .map(topic -> Table.printable(topic.name() + ": " + topic.problem()));
+        return Stream.concat(ofTopics, groupsBehind(status).stream()).toList();
+    }
+
+    /** Returns sentences about the other cluster. */
+    private String finish(ClusterAdmin admin, PromotionWatch watch, StandbyStatus before) {
+        if (detaches) {
+            PairedClients.forgetOther(admin);
+            return "It has left the pair, and " + before.primaryAddress() + " goes on as it is.";
+        }
+        if (isForced) {
+            return "Its copies are now ordinary topics, which it keeps. When the old primary returns, run this there:\n"
+                    + "  millrace standby create --from THIS-CLUSTER --rewind" + options(before.selection());
+        }
+        return before.primaryAddress()
+                + (watch.awaitFollower(followLimit())
+                        ? " is now its standby."
+                        : " becomes its standby. Below feature level 12, only 'millrace standby status' there shows whether it follows.");
+    }
+
+    private Duration followLimit() {
+        return Duration.ofMillis(Math.max(FOLLOW_MIN.toMillis(), client.timeoutMs()));
+    }
+
+    /** The command may be repeating a switch that was interrupted, or whose former primary did not follow. */
+    private int alreadyPrimary(PromotionWatch watch, Peer peer) {
+        if (confirmation.isDryRun()) {
+            throw CliException.failed("This cluster is no standby. Run the drill against the standby.");
+        }
+        if (!isForced && !peer.state().equals(Peer.NONE)) {
+            watch.awaitFollower(followLimit());
+        }
+        printResult("This cluster is no standby, so its topics take records.", "promoted", false);
+        return ExitCode.DONE;
+    }
+
+    private int detach(ClusterAdmin admin, Peer peer, Request request) {
+        if (isConfirmed(
+                confirmation,
+                () ->
+                        "This cluster stops watching its former primary, and its new client files trust no other cluster.")) {
+            if (!peer.state().equals(Peer.NONE)) {
+                admin.call(PromoteStandbyCall.TYPE, request);
+            }
+            PairedClients.forgetOther(admin);
+            printResult("This cluster has left the pair.", "promoted", false);
+        }
+        return ExitCode.DONE;
     }
 
     /** Without them, the former primary would also get all other topics, users and ACLs. */
@@ -151,18 +214,5 @@ final class StandbyPromoteCommand extends StandbySubcommand {
             err().flush();
         }
         return !topics.isEmpty();
-    }
-
-    /** A broker's metadata can be from before the promotion began, but that broker shows a standby too. */
-    private void awaitEnd(ClusterAdmin admin) {
-        String shown = "";
-        for (StandbyStatus status = status(admin); !status.state().equals(StandbyStatus.NONE); status = status(admin)) {
-            if (!status.problem().isEmpty() && !status.problem().equals(shown)) {
-                shown = status.problem();
-                err().println("Waiting: " + shown);
-                err().flush();
-            }
-            Utils.sleep(POLL_MS);
-        }
     }
 }

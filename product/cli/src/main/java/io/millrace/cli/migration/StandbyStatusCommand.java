@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "status",
         header = "Show the state and lag of each copied topic, and what a failover would lose.",
-        description = "The exit code is 1 if the link or a topic has stopped.",
+        description = "The exit code is 1 if the link or a topic has stopped, or if both clusters take records.",
         footer = """
         Example:
           millrace standby status\
@@ -25,7 +25,7 @@ final class StandbyStatusCommand extends StandbySubcommand {
     int run(ClusterAdmin admin, Map<String, Object> properties) {
         StandbyStatus status = status(admin);
         printTextOrJson(
-                status.state().equals(StandbyStatus.NONE) ? "This cluster is no standby.\n" : text(status),
+                status.state().equals(StandbyStatus.NONE) ? textOfPrimary(status.peer()) : text(status),
                 JsonText.object(
                         "state", status.state(),
                         "primaryId", orNull(status.primaryId()),
@@ -35,11 +35,21 @@ final class StandbyStatusCommand extends StandbySubcommand {
                         "atRisk", orNull(status.atRisk()),
                         "problem", orNull(status.problem()),
                         "groupsBehind", status.groupsBehind(),
+                        "refusals", reasons(status.refusals()),
+                        "formerPrimary", orNull(status.peer().state()),
                         "topics",
                                 status.topics().stream()
                                         .map(StandbyStatusCommand::fields)
                                         .toList()));
-        return status.problem().isEmpty() && status.stoppedTopics().isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
+        boolean hasFailed = !status.problem().isEmpty()
+                || !status.stoppedTopics().isEmpty()
+                || status.peer().state().equals(StandbyStatus.Peer.PRIMARY);
+        return hasFailed ? ExitCode.FAILED : ExitCode.DONE;
+    }
+
+    private static String textOfPrimary(StandbyStatus.Peer peer) {
+        return "This cluster is no standby.\n"
+                + (peer.state().equals(StandbyStatus.Peer.NONE) ? "" : describe(peer) + '\n');
     }
 
     private static String text(StandbyStatus status) {
@@ -77,10 +87,6 @@ final class StandbyStatusCommand extends StandbySubcommand {
                 orNull(topic.problem()),
                 "heldBack",
                 orNull(topic.heldBack()));
-    }
-
-    private static @Nullable Long orNull(long value) {
-        return value == StandbyStatus.UNKNOWN ? null : value;
     }
 
     private static @Nullable String orNull(String text) {

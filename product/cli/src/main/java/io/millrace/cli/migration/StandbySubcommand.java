@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
 /** Base of the commands for a standby. */
@@ -31,6 +32,28 @@ abstract class StandbySubcommand extends ResultCommand {
 
     static StandbyStatus status(ClusterAdmin admin) {
         return admin.call(StandbyStatus.TYPE, new OperationType.Empty());
+    }
+
+    static List<String> reasons(List<StandbyStatus.Refusal> refusals) {
+        return refusals.stream()
+                .map(refusal -> Table.printable(refusal.reason()))
+                .toList();
+    }
+
+    /** Returns sentences about a former primary. */
+    static String describe(StandbyStatus.Peer peer) {
+        String state = switch (peer.state()) {
+            case StandbyStatus.Peer.FOLLOWS -> "follows it";
+            case StandbyStatus.Peer.READ_ONLY -> "is read-only, and waits for 'millrace standby create'";
+            case StandbyStatus.Peer.STOPPED -> "has stopped copying";
+            case StandbyStatus.Peer.PRIMARY -> "takes records too";
+            default -> "does not follow yet";
+        };
+        return Table.printable(("The former primary " + peer.address() + ' ' + state + ". " + peer.problem()).strip());
+    }
+
+    static @Nullable Long orNull(long value) {
+        return value == StandbyStatus.UNKNOWN ? null : value;
     }
 
     /** Returns sentences, or empty if all groups have their offsets. */
@@ -63,7 +86,8 @@ abstract class StandbySubcommand extends ResultCommand {
                     ? "The standby is starting, and does not know yet what a forced promotion can lose."
                     : "The first copy is not complete, so a forced promotion can lose any record.";
         }
-        return records + " what was written in the last " + Amounts.duration(status.lagMs())
+        return records + " what was written in the last "
+                + Amounts.duration(Math.ceilDiv(status.lagMs(), 1_000) * 1_000)
                 + (status.stoppedTopics().isEmpty()
                         ? "."
                         : ", and all that the stopped topics have got since they stopped. Transactions that wrote to those stay visible in other topics, and their offsets stay committed.");

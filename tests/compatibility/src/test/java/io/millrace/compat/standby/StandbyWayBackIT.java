@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,8 @@ class StandbyWayBackIT {
                     .contains("Broker 0 of the primary", inside, "--one-way", "Nothing was changed");
             assertThat(millrace(west, standby, "standby status").out()).contains("no standby");
             millrace(west, standby, create + " --one-way").assertSucceeded();
+            awaitDrill(west, standby, "The primary could not follow");
+            millrace(west, standby, "standby promote").assertFailed();
 
             standby.set("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,EXTERNAL:PLAINTEXT");
             restart(
@@ -46,6 +49,15 @@ class StandbyWayBackIT {
                     "PLAINTEXT://" + standby.bootstrap() + ",EXTERNAL://" + outside,
                     "PLAINTEXT://" + inside + ",EXTERNAL://" + outside);
             assertThat(millrace(west, standby, create).assertSucceeded().out()).contains(outside);
+            awaitDrill(west, standby, "passes all checks");
+            assertThat(millrace(west, standby, "standby promote")
+                            .assertSucceeded()
+                            .out())
+                    .contains("is now its standby");
+            assertThat(millrace(east, primary, "standby status")
+                            .assertSucceeded()
+                            .out())
+                    .contains("Standby of " + outside + ": following");
         }
     }
 
@@ -53,6 +65,14 @@ class StandbyWayBackIT {
     private Host region(String name) throws IOException {
         Path hosts = Files.writeString(folder.resolve(name), "127.0.0.1 " + name + '\n');
         return new Host("127.0.0.1", List.of("env", "JAVA_TOOL_OPTIONS=-Djdk.net.hosts.file=" + hosts));
+    }
+
+    private static void awaitDrill(Host region, StartedBroker standby, String result) {
+        Awaitility.await().atMost(Region.LIMIT).pollInSameThread().untilAsserted(() -> {
+            String drill =
+                    millrace(region, standby, "standby promote --dry-run").out();
+            assertThat(drill).contains(result);
+        });
     }
 
     private static void restart(StartedBroker broker, String listeners, String advertised) {

@@ -25,6 +25,9 @@ has_kubernetes() { command -v etcd >/dev/null && command -v kubectl >/dev/null &
 # SchemaClientsIT looks for the Python in this place.
 has_schema_tools() { [ -x target/tools/python/bin/python ] && [ -x target/tools/python/bin/ruff ] && [ -x target/tools/python/bin/biome ]; }
 
+# TableCommandsTest looks for it in this place.
+has_pyiceberg() { [ -x target/tools/iceberg/bin/pyiceberg ]; }
+
 # HttpSenders looks for it in this place.
 has_syslog_ng() { [ -x target/tools/senders/usr/sbin/syslog-ng ]; }
 
@@ -111,6 +114,9 @@ install_tools() {
     micromamba create -y -q -p "$tools/python" -c conda-forge python-confluent-kafka=2.14.0 attrs authlib cachetools certifi fastavro \
       googleapis-common-protos httpx jsonschema orjson protobuf requests ruff=0.16 biome=2.4 >"$1/python.log" 2>&1 </dev/null
   fi
+  if ! has_pyiceberg && may_install 'pyiceberg from conda-forge, in target/tools'; then
+    micromamba create -y -q -p "$tools/iceberg" -c conda-forge pyiceberg pyarrow >"$1/iceberg.log" 2>&1 </dev/null
+  fi
   if ! command -v actionlint >/dev/null && may_install 'actionlint from conda-forge, in target/tools'; then
     micromamba create -y -q -p "$tools/actionlint" -c conda-forge actionlint >"$1/actionlint-install.log" 2>&1 </dev/null
   fi
@@ -127,6 +133,7 @@ tests_without_tools() {
   has_syslog_ng || echo 'tests with syslog-ng. They need apt-get'
   has_s3_servers || echo 'tests with S3 servers. Install MinIO (minio) and SeaweedFS (weed)'
   has_schema_tools || echo 'tests with clients of the schema registry, and the linters of scripts. Install micromamba'
+  has_pyiceberg || echo 'the test of tables with pyiceberg. Install micromamba'
   command -v actionlint >/dev/null || echo 'the check of the GitHub workflows. Install actionlint'
   if ! can_test_packages; then
     echo "tests of the packages. Run them as root on Debian or Ubuntu"

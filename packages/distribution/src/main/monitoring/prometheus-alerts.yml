@@ -146,6 +146,14 @@ groups:
         annotations:
           summary: "{{ with or $labels.cluster_name $labels.namespace }}{{ . }}: {{ end }}Connector {{ $labels.connector }} has failed, has no tasks or no worker, or makes no progress"
           description: "`millrace connector describe {{ $labels.connector }}` names the cause."
+      - alert: MillraceTableProblem
+        # One scrape without a value must not restart the wait.
+        expr: max by (namespace, cluster_name, table) (last_over_time(millrace_table_problem[2m])) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with or $labels.cluster_name $labels.namespace }}{{ . }}: {{ end }}The Iceberg table {{ $labels.table }} gets no new records"
+          description: "`millrace table status {{ $labels.table }}` names the cause."
       - alert: MillraceDeadLetters
         # One scrape without a value must not restart the wait.
         expr: max by (namespace, cluster_name, group, topic) (last_over_time(millrace_share_group_dead_letter_records[2m])) > 0

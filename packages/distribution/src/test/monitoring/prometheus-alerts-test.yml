@@ -105,6 +105,18 @@ tests:
             exp_annotations:
               summary: "Connector down has failed, has no tasks or no worker, or makes no progress"
               description: "`millrace connector describe down` names the cause."
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_table_problem{table="orders"}', values: '1x10'}
+      - {series: 'millrace_table_problem{table="recovered"}', values: '1 1 0x8'}
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: MillraceTableProblem
+        exp_alerts:
+          - exp_labels: {severity: warning, table: orders}
+            exp_annotations:
+              summary: "The Iceberg table orders gets no new records"
+              description: "`millrace table status orders` names the cause."
   # Clusters in one scrape job: production vanishes, staging is renamed, and test is created anew.
   - interval: 1m
     input_series:

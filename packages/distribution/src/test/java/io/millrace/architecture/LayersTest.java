@@ -69,8 +69,9 @@ class LayersTest {
             entry("standby", List.of("broker", "migration")),
             entry("migration", List.of("client", "remote", "formats")),
             entry("sql", List.of("client", "formats")),
+            entry("tables", List.of("sql", "remote")),
             entry("connect", List.of("monitoring", "migration")),
-            entry("cli", List.of("server", "migration", "sql", "connect")));
+            entry("cli", List.of("server", "migration", "tables", "connect")));
 
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -279,6 +280,7 @@ class LayersTest {
                         packages("migration"),
                         packages("standby"),
                         packages("sql"),
+                        packages("tables"),
                         packages("connect"),
                         packages("server.embedded"))
                 .should()
@@ -297,6 +299,18 @@ class LayersTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(packages("connect"), "org.apache.kafka.connect..")
+                .check(CLASSES);
+    }
+
+    @Test
+    void onlyTablesAndTheirCommandUseIceberg() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(packages("tables"), packages("cli.table"))
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.apache.iceberg..")
+                .because("a broker never loads it")
                 .check(CLASSES);
     }
 

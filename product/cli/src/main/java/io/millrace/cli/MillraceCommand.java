@@ -28,6 +28,7 @@ import io.millrace.cli.record.ProduceCommand;
 import io.millrace.cli.record.ReplayCommand;
 import io.millrace.cli.schema.SchemaCommand;
 import io.millrace.cli.sql.SqlCommand;
+import io.millrace.cli.table.TableCommand;
 import io.millrace.cli.topic.TopicCommand;
 import io.millrace.cli.transaction.TransactionCommand;
 import io.millrace.cli.user.UserCommand;
@@ -47,6 +48,7 @@ import picocli.CommandLine.Option;
             ConsumeCommand.class,
             ReplayCommand.class,
             SqlCommand.class,
+            TableCommand.class,
             TopicCommand.class,
             GroupCommand.class,
             QueueCommand.class,
@@ -89,7 +91,7 @@ import picocli.CommandLine.Option;
               1  the operation failed or was rejected
               2  invalid options or configuration
               3  no broker, schema registry or identity provider responded
-              4  no such topic, partition, group, transaction, subject or connector
+              4  no such topic, partition, group, transaction, subject, table or connector
               5  'apply --dry-run' has found changes\
             """)
 final class MillraceCommand extends CommandGroup implements IVersionProvider {

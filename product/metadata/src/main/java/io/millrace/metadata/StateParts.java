@@ -28,6 +28,7 @@ import io.millrace.metadata.state.StatePart;
 import io.millrace.metadata.state.StateScope;
 import io.millrace.metadata.state.StateScope.Single;
 import io.millrace.metadata.state.StoreMarker;
+import io.millrace.metadata.state.StoredTable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -148,6 +149,10 @@ public final class StateParts {
 
     public static final StatePart<TopicPartition, CopyGap> COPY_GAPS =
             part(33, "copy gaps", PARTITION, CopyGap.class, IN_NO_COPY);
+
+    /** The catalogue of Iceberg tables, by name. A copy of the cluster finds a table again through its files. */
+    public static final StatePart<String, StoredTable> TABLES =
+            part(40, "tables", NAME, StoredTable.class, IN_NO_COPY, SET_BY_OPERATOR);
 
     private StateParts() {}
 

@@ -22,6 +22,9 @@ import io.millrace.admin.connector.DescribeConnectorOffsetsOperation;
 import io.millrace.admin.connector.DescribeConnectorsOperation;
 import io.millrace.admin.connector.ListConnectorClassesOperation;
 import io.millrace.admin.connector.WorkerRequests;
+import io.millrace.admin.table.CommitTableOperation;
+import io.millrace.admin.table.DeleteTableOperation;
+import io.millrace.admin.table.DescribeTablesOperation;
 import io.millrace.api.report.VerifyCall;
 import io.millrace.broker.api.topics.ReassignOperation;
 import io.millrace.broker.changes.ResetOffsetsOperation;
@@ -79,7 +82,9 @@ final class OperationTable {
         all.add(new CancelMovesOperation(log));
         all.add(new ChangeConnectorOperation(workers));
         all.add(new CheckPasswordsOperation(log));
+        all.add(new CommitTableOperation(log));
         all.add(new CountDeadLettersOperation(shares.deadLetters()));
+        all.add(new DeleteTableOperation(log));
         all.add(new DescribeConnectorOffsetsOperation(workers));
         all.add(new DescribeConnectorsOperation(connectors));
         all.add(new ListConnectorClassesOperation(workers));
@@ -89,6 +94,7 @@ final class OperationTable {
         all.add(new DescribeLoginOperation(log));
         all.add(new DescribeMovesOperation(log));
         all.add(new DescribeRecordTimesOperation(log, metadata.config()));
+        all.add(new DescribeTablesOperation(log, metadata.config()));
         all.add(new DescribeTeamsOperation(log, metadata.teams()::teams, teams));
         all.add(new DescribeUserGroupsOperation(log, extensions.administrators()));
         all.add(new DiscardOperation(brokers.replication().replicas(), settings.deleteTopics()));

@@ -113,6 +113,15 @@ final class RouteCases {
                     64 * KB,
                     in("{'receipts':%s}")));
         }
+        for (String path : words(
+                "config namespaces namespaces/{namespace} namespaces/{namespace}/tables namespaces/{namespace}/tables/{table}")) {
+            String route = "GET /v1/iceberg/v1/" + path;
+            withoutBody(
+                    Port.API,
+                    route.replaceAll("\\{(\\w+)}", "(?<$1>[^/]+)") + "/?",
+                    route.replaceAll("\\{\\w+}", "millrace"),
+                    "");
+        }
         withoutBody(Port.API, "GET /v1/health/?", "GET /v1/health", "");
         withoutBody(Port.API, "GET /v1/openapi\\.json/?", "GET /v1/openapi.json", "");
     }
@@ -189,6 +198,7 @@ final class RouteCases {
                 UndeleteTopic AwaitRecords ListDeadLetters RedriveDeadLetters SettleRecords StartQueue CountDeadLetters CountShareRecords
                 ListUnfinishedJobs FindGivenUpJobs AlterUserGroups DescribeUserGroups CheckPasswords DescribeTeams ExpireTransactionalIds
                 DescribeLogin DescribeRecordTimes FindReadEnds Report.dependencies Reassign ResetOffsets PurgeCopy
+                CommitTable DeleteTable DescribeTables
                 ChangeConnector DescribeConnectors DescribeConnectorOffsets ListConnectorClasses ValidateConnector CompareConnector
                 CreateStandby DescribeStandby PromoteStandby DescribePrimary AnnounceRole CountCopy CheckOtherCluster ReadFinishedJobs TakeCut CutStep
                 Restore RestorePointStep FindObjects VerifyObjects VerifyLogs Report.balance Report.brokers Report.changes Report.clients

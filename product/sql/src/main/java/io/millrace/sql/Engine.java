@@ -1,5 +1,6 @@
 package io.millrace.sql;
 
+import com.google.common.base.Verify;
 import io.millrace.sql.spill.SpillDirectory;
 import io.millrace.sql.syntax.SqlText;
 import java.io.IOException;
@@ -10,7 +11,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
@@ -98,6 +101,14 @@ public final class Engine implements AutoCloseable {
         execute("SET enable_external_access = false");
     }
 
+    /** A directory that is removed with this engine. */
+    public Path temporaryDirectory() {
+        if (spill == null) {
+            throw QueryException.failed("The temporary directory is not writable. Name another with --temp-dir.", null);
+        }
+        return spill.path();
+    }
+
     long memoryBytes() {
         return memoryBytes;
     }
@@ -138,6 +149,21 @@ public final class Engine implements AutoCloseable {
             action.accept(row);
         }
         requireNotCancelled();
+    }
+
+    /** Runs a statement with one row, and returns its columns by name. A MAP becomes a map, whose text would be ambiguous. */
+    public Map<String, @Nullable Object> onlyRow(String sql) {
+        try (Statement statement = connection.createStatement();
+                ResultSet result = statement.executeQuery(sql)) {
+            Map<String, @Nullable Object> row = new HashMap<>();
+            Verify.verify(result.next(), "The statement has no row");
+            for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
+                row.put(result.getMetaData().getColumnName(i), result.getObject(i));
+            }
+            return row;
+        } catch (SQLException e) {
+            throw explain(e);
+        }
     }
 
     /** The first column of a small result without nulls. */

@@ -89,6 +89,17 @@ public record Query(String text, JsonNode tree, List<TableUse> tables) {
         return tables.stream().map(TableUse::topic).distinct().toList();
     }
 
+    /** The names after {@code iceberg.}, whose views the caller creates. */
+    public List<String> icebergTables() {
+        return SyntaxNodes.descendants(tree)
+                .filter(node -> node.path("type").asText().equals("BASE_TABLE"))
+                .map(node -> node.at("/qualified_name/path"))
+                .filter(path -> path.size() == 2 && path.path(0).asText().equalsIgnoreCase(TableUse.ICEBERG_SCHEMA))
+                .map(path -> path.path(1).asText())
+                .distinct()
+                .toList();
+    }
+
     /** The result as a table expression, for the FROM clause of another statement. */
     public String relation() {
         return "query(" + SqlText.literal(text) + ')';
@@ -129,7 +140,7 @@ public record Query(String text, JsonNode tree, List<TableUse> tables) {
         return name -> !sums.isEmpty() && (mayBeRenamed || summed.contains(SyntaxNodes.lower(name)));
     }
 
-    boolean readsFiles() {
+    public boolean readsFiles() {
         return FileTables.find(tree, topics()).findAny().isPresent()
                 || tree.findValuesAsText("table_name").stream()
                         .anyMatch(name -> name.startsWith(CsvReference.VIEW_PREFIX));

@@ -112,6 +112,9 @@ final class TableFinder {
             common.forEach(table -> scope.sources().add(new Source(alias, table, false)));
             return;
         }
+        if (path.size() == 2 && path.getFirst().equalsIgnoreCase(TableUse.ICEBERG_SCHEMA)) {
+            return;
+        }
         boolean latest = path.size() == 2 && path.getFirst().equalsIgnoreCase(TableUse.LATEST_SCHEMA);
         if (path.size() > 1 && !latest) {
             String whole = String.join(".", path);

@@ -21,6 +21,9 @@ public record TableUse(String topic, boolean latest, Set<List<String>> paths, Pr
 
     static final String LATEST_SCHEMA = "latest";
 
+    /** The schema of the views of Iceberg tables, which are no topics. */
+    public static final String ICEBERG_SCHEMA = "iceberg";
+
     public TableUse(String topic, boolean latest, Set<List<String>> paths) {
         this(topic, latest, paths, _ -> true);
     }

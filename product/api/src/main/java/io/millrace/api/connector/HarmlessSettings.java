@@ -104,6 +104,7 @@ public final class HarmlessSettings {
                 || SecretText.hasOnlyReferences(key, value)
                 || isListOfReferences(value)
                 || SubmittedQuery.OPTIONS.contains(key)
+                || SubmittedTable.OPTIONS.contains(key)
                 || WITH_OWN_NAMES.matcher(key).matches()
                 || LAST_WORDS.contains(
                         Splitter.on(WORD_END).splitToList(key).getLast().toLowerCase(Locale.ROOT));

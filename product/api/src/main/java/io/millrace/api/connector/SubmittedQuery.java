@@ -1,5 +1,7 @@
 package io.millrace.api.connector;
 
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,6 +41,11 @@ public final class SubmittedQuery {
 
     public static String option(String key) {
         return "--" + key.replace('.', '-');
+    }
+
+    /** The value of {@link #TIME_ZONE} for the zone of a command. */
+    public static String timeZone(ZoneId zone) {
+        return zone.normalized().equals(ZoneOffset.UTC) ? "UTC" : zone.getId();
     }
 
     /** A group has one connector, so a new query replaces the old one. */

@@ -44,6 +44,13 @@ public final class CliException extends RuntimeException {
                         + " 'millrace topic create " + topic + "'.");
     }
 
+    public static CliException tableNotFound(String table) {
+        return new CliException(
+                ExitCode.NOT_FOUND,
+                "Table '" + table
+                        + "' does not exist, or you may not read its topic. List the tables with 'millrace table status'.");
+    }
+
     public static CliException groupNotFound(String group) {
         return new CliException(
                 ExitCode.NOT_FOUND,

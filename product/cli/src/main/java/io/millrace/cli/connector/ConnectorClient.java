@@ -169,7 +169,7 @@ public final class ConnectorClient implements AutoCloseable {
         return active.getFirst();
     }
 
-    void change(ConnectorChange change) {
+    public void change(ConnectorChange change) {
         try {
             patient.call(ConnectorChange.TYPE, change);
         } catch (InvalidConfigurationException e) {

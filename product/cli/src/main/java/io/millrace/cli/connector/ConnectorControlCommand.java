@@ -4,6 +4,7 @@ import io.millrace.api.connector.ConnectorChange;
 import io.millrace.api.connector.ConnectorList;
 import io.millrace.api.connector.ConnectorVerdict;
 import io.millrace.api.connector.SubmittedQuery;
+import io.millrace.api.connector.SubmittedTable;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.insight.change.Removals;
@@ -121,6 +122,10 @@ abstract class ConnectorControlCommand extends ConnectorSubcommand {
         @Override
         void run(ConnectorClient connectors) {
             ConnectorList.Row row = connectors.require(name);
+            if (row.connector().type().equals(SubmittedTable.TYPE)) {
+                throw CliException.usage(
+                        "A table keeps its offsets in its snapshots. To start again, create a table with another name.");
+            }
             if (row.connector().type().equals(SubmittedQuery.TYPE)) {
                 throw CliException.usage("The query '" + name + "' keeps its offsets in the group "
                         + row.connector().consumerGroup() + ". Stop it, and use 'millrace group reset'.");

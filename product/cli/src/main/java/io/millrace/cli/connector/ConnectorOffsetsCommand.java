@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.api.connector.ConnectorList;
 import io.millrace.api.connector.SubmittedQuery;
+import io.millrace.api.connector.SubmittedTable;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
@@ -33,6 +34,11 @@ final class ConnectorOffsetsCommand extends ConnectorSubcommand {
             throw CliException.usage(
                     "The query '" + name + "' keeps its offsets in a group. Use 'millrace group describe "
                             + row.connector().consumerGroup() + "'.");
+        }
+        if (row.connector().type().equals(SubmittedTable.TYPE)) {
+            throw CliException.usage(
+                    "The table '" + name + "' keeps its offsets in its snapshots. 'millrace group describe "
+                            + row.connector().consumerGroup() + "' shows them.");
         }
         List<JsonNode> offsets = parse(connectors.offsets(row).json());
         if (json) {

@@ -8,6 +8,7 @@ import io.millrace.api.queues.DeadLetterReport;
 import io.millrace.api.report.ActivityQuery.Subject;
 import io.millrace.api.report.ActivityReport;
 import io.millrace.api.standby.StandbyStatus;
+import io.millrace.api.table.TableList;
 import io.millrace.api.teams.TeamsReport;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.client.ResourceReader;
@@ -193,6 +194,11 @@ public final class AdminFacts implements ClusterFacts {
     @Override
     public List<ConnectorList.Row> connectors() {
         return ConnectorList.find(AdminCommand.operations(admin));
+    }
+
+    @Override
+    public List<TableList.Row> tables() {
+        return TableList.all(AdminCommand.operations(admin));
     }
 
     @Override

@@ -35,19 +35,24 @@ public final class EngineOptions {
     @Option(names = "--no-files", description = "Let the query read no files.")
     boolean noFiles;
 
-    Engine open() {
-        if (directory != null && !(Files.isDirectory(directory) && Files.isWritable(directory))) {
-            throw CliException.usage("--temp-dir must be a writable directory, but it is " + directory + '.');
-        }
-        var engine = new Engine(
-                memory == null ? Engine.MEMORY_BYTES_DEFAULT : bytes("--memory", memory), temporaryDirectory());
+    public Engine open() {
+        Engine engine = openWithAllFiles();
         if (noFiles || files != null) {
             engine.restrictFiles(noFiles ? Optional.empty() : Optional.ofNullable(files));
         }
         return engine;
     }
 
-    Path temporaryDirectory() {
+    /** For statements of Millrace itself. */
+    public Engine openWithAllFiles() {
+        if (directory != null && !(Files.isDirectory(directory) && Files.isWritable(directory))) {
+            throw CliException.usage("--temp-dir must be a writable directory, but it is " + directory + '.');
+        }
+        return new Engine(
+                memory == null ? Engine.MEMORY_BYTES_DEFAULT : bytes("--memory", memory), temporaryDirectory());
+    }
+
+    public Path temporaryDirectory() {
         return directory != null
                 ? directory
                 : Path.of(System.getenv().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir")));

@@ -8,7 +8,6 @@ import io.millrace.cli.connector.ConnectorClient;
 import io.millrace.sql.continuous.Pipeline;
 import io.millrace.sql.continuous.WindowRules;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -40,8 +39,7 @@ record QuerySubmission(SqlCommand options, ParseResult given) {
         Map<String, String> config = new TreeMap<>();
         config.put("connector.class", SubmittedQuery.CONNECTOR_CLASS);
         config.put(SubmittedQuery.QUERY, pipeline.sql());
-        ZoneId zone = ZoneId.systemDefault();
-        config.put(SubmittedQuery.TIME_ZONE, zone.normalized().equals(ZoneOffset.UTC) ? "UTC" : zone.getId());
+        config.put(SubmittedQuery.TIME_ZONE, SubmittedQuery.timeZone(ZoneId.systemDefault()));
         for (String key : SubmittedQuery.OPTIONS) {
             OptionSpec option = given.matchedOption(SubmittedQuery.option(key));
             if (option != null) {

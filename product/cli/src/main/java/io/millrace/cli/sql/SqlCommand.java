@@ -25,7 +25,9 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,6 +45,7 @@ import picocli.CommandLine.Parameters;
             The fields of a value are value.NAME, in JSON, Avro and Protobuf.
               "web-logs"       a topic with a dash or dot in its name
               latest.users     the latest record of each key, without deleted keys
+              iceberg.orders   a table of 'millrace table', from its Parquet files
               'prices.csv'     a local CSV, JSON or Parquet file
 
             Examples:
@@ -109,11 +112,25 @@ public final class SqlCommand extends CliCommand {
         try (Engine engine = limits.open();
                 RegistryConnection connection = registry.open(client)) {
             Query query = Query.parse(engine, statement);
+            List<String> tables = query.icebergTables();
+            if (!tables.isEmpty()
+                    && query.tables().isEmpty()
+                    && Stream.of("--from", "--to").anyMatch(commandLine().getParseResult()::hasMatchedOption)) {
+                throw CliException.usage(
+                        "--from and --to select the records of topics. For an Iceberg table, write a condition on kafka_time or kafka_offset.");
+            }
+            if (!tables.isEmpty() && (watch || continuous.into != null)) {
+                throw CliException.usage(
+                        "A query reads one snapshot of an Iceberg table, so it cannot have --watch or --into. Read the topic instead.");
+            }
             if (continuous.submit) {
                 var pipeline = continuous.pipeline(query, PointOption.parse("--from", range.from));
                 out().println(Table.printable(
                         new QuerySubmission(this, commandLine().getParseResult()).run(pipeline)));
                 return ExitCode.DONE;
+            }
+            if (!tables.isEmpty()) {
+                IcebergTables.load(engine, tables, client);
             }
             var withFiles = CsvQuery.load(engine, query, note -> err().println("millrace: " + Table.printable(note)));
             var decoding = new RecordDecoding(new SchemaCache(connection.client()), keyDecoder, valueDecoder);

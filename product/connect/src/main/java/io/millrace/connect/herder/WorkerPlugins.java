@@ -2,7 +2,7 @@ package io.millrace.connect.herder;
 
 import io.millrace.connect.converter.ConfluentName;
 import io.millrace.connect.converter.RegistryConverter;
-import io.millrace.connect.query.QueryConnector;
+import io.millrace.connect.query.ProcessConnector;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -75,7 +75,7 @@ public final class WorkerPlugins extends Plugins {
     Optional<String> converterRefusal(Class<? extends Connector> connector, Map<String, String> config, String key) {
         Map<String, String> owner = config.get(key) == null ? workerConfig : config;
         String name = owner.get(key);
-        if (name == null || connector == QueryConnector.class) {
+        if (name == null || ProcessConnector.class.isAssignableFrom(connector)) {
             return Optional.empty();
         }
         try {

@@ -1,6 +1,7 @@
 package io.millrace.connect.query;
 
 import io.millrace.api.connector.SubmittedQuery;
+import io.millrace.api.connector.SubmittedTable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -41,16 +42,18 @@ public record QueryHost(List<String> command, List<String> options, Map<String, 
 
     /** A space keeps a query from counting as an option, or as the name of a file with further arguments. */
     List<String> arguments(Map<String, String> config, List<String> more) {
-        List<String> arguments = new ArrayList<>(List.of("sql", "--bootstrap=" + client.get("bootstrap.servers")));
+        boolean isTable = SubmittedTable.isTable(config);
+        List<String> arguments = new ArrayList<>(isTable ? List.of("table", "create") : List.of("sql"));
+        arguments.add("--bootstrap=" + client.get("bootstrap.servers"));
         client.forEach((key, value) -> arguments.add("--property=" + key + '=' + value));
         arguments.addAll(options);
         arguments.addAll(more);
-        for (String key : SubmittedQuery.OPTIONS) {
+        for (String key : isTable ? SubmittedTable.OPTIONS : SubmittedQuery.OPTIONS) {
             if (config.get(key) != null) {
                 arguments.add(SubmittedQuery.option(key) + '=' + config.get(key));
             }
         }
-        String query = Objects.toString(config.get(SubmittedQuery.QUERY), "");
+        String query = Objects.toString(config.get(isTable ? SubmittedTable.TABLE : SubmittedQuery.QUERY), "");
         arguments.add(query.matches("(?s)[-@].*") ? ' ' + query : query);
         return arguments;
     }

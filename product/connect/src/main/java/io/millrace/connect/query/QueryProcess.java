@@ -1,6 +1,7 @@
 package io.millrace.connect.query;
 
 import io.millrace.api.connector.SubmittedQuery;
+import io.millrace.api.connector.SubmittedTable;
 import io.millrace.protocol.operation.RecordJson;
 import io.millrace.system.UntrustedText;
 import java.io.BufferedReader;
@@ -36,7 +37,11 @@ final class QueryProcess implements AutoCloseable {
     QueryProcess(Map<String, String> config, List<String> options) {
         QueryHost host = QueryHost.installed();
         var builder = new ProcessBuilder(host.command()).redirectErrorStream(true);
-        builder.environment().keySet().retainAll(INHERITED);
+        boolean needsBucket = SubmittedTable.isTable(config);
+        builder.environment()
+                .keySet()
+                .removeIf(name -> !INHERITED.contains(name)
+                        && !(needsBucket && (name.startsWith("AWS_") || name.equals("HOME"))));
         builder.environment().put("TZ", Objects.requireNonNullElse(config.get(SubmittedQuery.TIME_ZONE), "UTC"));
         try {
             process = builder.start();

@@ -6,6 +6,7 @@ import io.millrace.api.connector.ConnectorReport.Part;
 import io.millrace.api.connector.ConnectorReport.Skipped;
 import io.millrace.api.connector.ConnectorVerdict;
 import io.millrace.api.connector.SubmittedQuery;
+import io.millrace.api.connector.SubmittedTable;
 import io.millrace.connect.guard.ConnectorSecrets;
 import io.millrace.connect.guard.SecretMask;
 import io.millrace.connect.relay.WorkerCalls;
@@ -195,7 +196,9 @@ public final class Supervisor implements AutoCloseable {
                 .toList();
         String type = SubmittedQuery.isQuery(settings)
                 ? SubmittedQuery.TYPE
-                : info.type().toString();
+                : SubmittedTable.isTable(settings)
+                        ? SubmittedTable.TYPE
+                        : info.type().toString();
         String group = consumerGroup(name, type, settings);
         GroupObservations.Progress progress = groups.of(group);
         if (known.history()
@@ -272,6 +275,7 @@ public final class Supervisor implements AutoCloseable {
     private String consumerGroup(String name, String type, Map<String, String> settings) {
         return switch (type) {
             case SubmittedQuery.TYPE -> settings.getOrDefault(SubmittedQuery.GROUP, "");
+            case SubmittedTable.TYPE -> SubmittedTable.group(settings);
             case "sink" -> consumerSetting(settings, "group.id", SinkUtils.consumerGroupId(name));
             default -> "";
         };

@@ -6,6 +6,7 @@ import io.millrace.api.report.ActivityQuery.Subject;
 import io.millrace.api.report.ActivityReport;
 import io.millrace.api.report.ActivityRows.TrafficRow;
 import io.millrace.api.standby.StandbyStatus;
+import io.millrace.api.table.TableList;
 import io.millrace.api.teams.TeamsReport;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.insight.verdict.ClusterFacts;
@@ -204,6 +205,11 @@ final class UserFacts implements ClusterFacts {
         if (waitedNanos > WAIT_NANOS_MAX) {
             throw new Diagnosis.NotChecked("Some brokers take too long to answer.");
         }
+    }
+
+    @Override
+    public List<TableList.Row> tables() {
+        return TableList.all(view.operations());
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.millrace.api.queues.DeadLetterReport;
 import io.millrace.api.report.ActivityQuery.Subject;
 import io.millrace.api.report.ActivityReport;
 import io.millrace.api.standby.StandbyStatus;
+import io.millrace.api.table.TableList;
 import io.millrace.api.teams.TeamsReport;
 import java.util.Collection;
 import java.util.List;
@@ -55,6 +56,9 @@ public interface ClusterFacts {
 
     /** Empty if the brokers know of no connectors, as with Apache Kafka. */
     List<ConnectorList.Row> connectors();
+
+    /** Empty if the brokers know of no tables. */
+    List<TableList.Row> tables();
 
     StandbyStatus standby();
 

@@ -8,6 +8,7 @@ import io.millrace.insight.activity.MemoryRow;
 import io.millrace.insight.verdict.Diagnosis.Level;
 import io.millrace.system.Amounts;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,8 @@ public final class ClusterVerdict {
 
     /** The age of the oldest unfinished record by share group and topic, from the lag report. */
     private final Map<String, Map<String, Long>> queues = new HashMap<>();
+
+    private final List<LagRow> lags = new ArrayList<>();
 
     private ClusterVerdict(CheckedReports reports) {
         this.diagnosis = reports.diagnosis();
@@ -47,6 +50,7 @@ public final class ClusterVerdict {
             diagnosis.check("retention", () -> QueueRetention.check(diagnosis, facts, verdict.queues));
             diagnosis.check("dead letters", () -> DeadLetterChecks.check(diagnosis, facts, verdict.queues.keySet()));
             diagnosis.check("connectors", () -> ConnectorChecks.check(diagnosis, facts));
+            diagnosis.check("tables", () -> TableChecks.check(diagnosis, facts, verdict.lags));
             diagnosis.check("teams", () -> TeamChecks.check(reports, facts.teams()));
             diagnosis.check("standby", () -> StandbyChecks.check(diagnosis, facts.standby()));
         }
@@ -79,6 +83,7 @@ public final class ClusterVerdict {
     private String consumers() {
         String behind = "more than " + Amounts.duration(LAG_MAX.toMillis()) + " behind";
         List<LagRow> rows = reports.rows(Subject.LAG, LagRow.class);
+        lags.addAll(rows);
         rows.stream()
                 .filter(ClusterVerdict::isQueue)
                 .forEach(row -> queues.computeIfAbsent(row.group(), _ -> new HashMap<>())

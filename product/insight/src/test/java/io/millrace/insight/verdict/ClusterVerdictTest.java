@@ -9,6 +9,7 @@ import io.millrace.api.report.ActivityReport;
 import io.millrace.api.report.ActivityRows.BrokerRow;
 import io.millrace.api.report.ActivityRows.LagRow;
 import io.millrace.api.standby.StandbyStatus;
+import io.millrace.api.table.TableList;
 import io.millrace.api.teams.TeamsReport;
 import io.millrace.insight.verdict.ClusterFacts.PartitionFacts;
 import io.millrace.insight.verdict.ClusterFacts.Quorum;
@@ -228,6 +229,11 @@ class ClusterVerdictTest {
 
         @Override
         public List<ConnectorList.Row> connectors() {
+            return List.of();
+        }
+
+        @Override
+        public List<TableList.Row> tables() {
             return List.of();
         }
 

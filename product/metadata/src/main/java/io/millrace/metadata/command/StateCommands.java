@@ -5,6 +5,7 @@ import io.millrace.metadata.StateParts;
 import io.millrace.metadata.config.AgreedStore;
 import io.millrace.metadata.state.StateChange;
 import io.millrace.metadata.state.StatePart;
+import io.millrace.metadata.state.Successor;
 import java.util.List;
 
 /** Applies the changes of typed state in a command, with the rules of their parts. */
@@ -26,6 +27,13 @@ final class StateCommands {
 
     private static <K, V> boolean hasEffect(ClusterImage image, ImageBuilder next, StateChange<K, V> change) {
         StatePart<K, V> part = change.part();
+        if (change.value().orElse(null) instanceof Successor successor) {
+            String presentId = next.state()
+                    .get(part, change.key())
+                    .map(present -> ((Successor) present).id())
+                    .orElse("");
+            return successor.replaces().equals(presentId);
+        }
         if (change.value().isPresent()) {
             return !part.has(StatePart.Trait.FIRST_VALUE_WINS) || !next.state().has(part, change.key());
         }

@@ -53,7 +53,9 @@ class StateFieldsTest {
                         "30 String Boolean",
                         "31 String Boolean",
                         "32 String (Optional<Long> Map<String (String long)> Optional<(List<Long> long)>)",
-                        "33 TopicPartition (long long)");
+                        "33 TopicPartition (long long)",
+                        "40 String (String String String (String String String boolean String) String String"
+                                + " (long long long long long) String)");
     }
 
     private static String layout(Type type) {

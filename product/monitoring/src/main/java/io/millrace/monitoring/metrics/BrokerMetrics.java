@@ -73,6 +73,7 @@ public final class BrokerMetrics {
                 new ShareGroupMetrics(clients.shares()),
                 new DeadLetterMetrics(clients.deadLetters()),
                 new ConnectorMetrics(clients.connectors(), replicas.brokerId()),
+                new TableMetrics(metadata, replicas.brokerId()),
                 new ClientMetrics(clients.pushed()),
                 clients.registry());
     }

@@ -7,6 +7,7 @@ import io.millrace.http.RequestGuard;
 import io.millrace.rest.RestRoute;
 import io.millrace.rest.RestService;
 import io.millrace.rest.RestSources;
+import io.millrace.rest.catalog.CatalogRoutes;
 import io.millrace.rest.otlp.OtlpLogsRequest;
 import io.millrace.rest.poll.RecordWatch;
 import io.millrace.rest.produce.RecordIntake;
@@ -66,6 +67,7 @@ public final class RouteTable {
             var watch = new RecordWatch(sources);
             routes.add(ReadRoutes.create(watch));
             routes.addAll(QueueRoutes.create(sources, watch));
+            routes.addAll(CatalogRoutes.create());
         }
         return List.copyOf(routes);
     }

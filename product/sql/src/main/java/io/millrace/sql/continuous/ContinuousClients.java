@@ -25,6 +25,7 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
 
 /** The Kafka clients of a continuous query. The user's properties replace the defaults here, but not what exactly-once needs. */
 public record ContinuousClients(Admin admin, Consumer<byte[], byte[]> consumer, Map<String, Object> properties)
@@ -64,7 +65,7 @@ public record ContinuousClients(Admin admin, Consumer<byte[], byte[]> consumer, 
     }
 
     /** Creates a consumer outside the group. */
-    Consumer<byte[], byte[]> reader() {
+    public Consumer<byte[], byte[]> reader() {
         Map<String, Object> config = new HashMap<>(properties);
         config.keySet().removeAll(List.of(ConsumerConfig.GROUP_ID_CONFIG, ConsumerConfig.GROUP_INSTANCE_ID_CONFIG));
         config.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
@@ -73,7 +74,8 @@ public record ContinuousClients(Admin admin, Consumer<byte[], byte[]> consumer, 
         return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
-    Producer<byte[], byte[]> producer(String transactionalId) {
+    /** @param transactionalId null for a producer without transactions */
+    Producer<byte[], byte[]> producer(@Nullable String transactionalId) {
         Map<String, Object> config = new HashMap<>(Map.of(
                 ProducerConfig.BATCH_SIZE_CONFIG,
                 128 << 10,
@@ -84,13 +86,8 @@ public record ContinuousClients(Admin admin, Consumer<byte[], byte[]> consumer, 
                 ProducerConfig.RETRY_BACKOFF_MS_CONFIG,
                 20));
         config.putAll(properties);
-        config.putAll(Map.of(
-                ProducerConfig.TRANSACTIONAL_ID_CONFIG,
-                transactionalId,
-                ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG,
-                true,
-                ProducerConfig.ACKS_CONFIG,
-                "all"));
+        config.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, transactionalId);
+        config.putAll(Map.of(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true, ProducerConfig.ACKS_CONFIG, "all"));
         return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
     }
 

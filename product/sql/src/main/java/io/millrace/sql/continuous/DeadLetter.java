@@ -12,7 +12,7 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 
 /** A record of the input that is in no row, with the reason. */
-record DeadLetter(ConsumerRecord<byte[], byte[]> source, Cause cause) {
+public record DeadLetter(ConsumerRecord<byte[], byte[]> source, Cause cause) {
     /** The most that the added headers take. */
     static final int HEADER_BYTES_MAX = 8 << 10;
 
@@ -21,14 +21,14 @@ record DeadLetter(ConsumerRecord<byte[], byte[]> source, Cause cause) {
 
     private static final int MESSAGE_LENGTH_MAX = 1_000;
 
-    enum Reason {
+    public enum Reason {
         LATE,
         INVALID_TIME,
         UNDECODABLE,
         FAILED
     }
 
-    record Cause(Reason reason, String message) {
+    public record Cause(Reason reason, String message) {
         /** For an undecodable record, it leaves out the advice on options of the command. */
         static Cause of(QueryException failure) {
             return failure.kind() == QueryException.Kind.UNDECODABLE && failure.getCause() != null

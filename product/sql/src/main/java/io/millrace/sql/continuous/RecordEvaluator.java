@@ -21,6 +21,8 @@ import io.millrace.sql.syntax.SyntaxNodes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordEvaluator {
     private static final int STATEMENTS_MAX = 256;
+    private static final int TYPED_FIELDS_MAX = 2_000;
     private static final Comparator<Row> LOG_ORDER =
             Comparator.comparingInt(Row::partition).thenComparingLong(Row::offset);
 
@@ -83,6 +86,7 @@ final class RecordEvaluator {
     private final TopicQuery query;
     private final Map<String, Select> statementsByTypes = new HashMap<>();
     private final Function<ConsumerRecord<byte[], byte[]>, @Nullable String> wholeValues;
+    private final Map<String, Set<String>> fieldTypes = new LinkedHashMap<>();
     private final FieldSpellings spellings;
     private final MaskedValues masked;
 
@@ -125,6 +129,19 @@ final class RecordEvaluator {
 
     /** Sends nothing before all records are evaluated, because the transaction could time out meanwhile. */
     void run(List<ConsumerRecord<byte[], byte[]>> records, RowSink output, Consumer<DeadLetter> deadLetters) {
+        runBySource(records, _ -> output, deadLetters);
+    }
+
+    /** The SQL types that the selected fields have had so far, by name. */
+    Map<String, Set<String>> fieldTypes() {
+        return fieldTypes;
+    }
+
+    /** @param outputs gives the sink for the rows of a record */
+    void runBySource(
+            List<ConsumerRecord<byte[], byte[]>> records,
+            Function<ConsumerRecord<byte[], byte[]>, RowSink> outputs,
+            Consumer<DeadLetter> deadLetters) {
         List<Row> rows = new ArrayList<>();
         List<DeadLetter> failed = new ArrayList<>();
         var groups = RecordTypes.group(table, evaluation.decoding(), records);
@@ -147,7 +164,7 @@ final class RecordEvaluator {
                     && rows.get(next).offset() == source.offset()) {
                 Row row = rows.get(next++);
                 unchanged = unchanged == null ? unchangedFields(row, source) : unchanged;
-                send(row.restored(unchanged), source, output);
+                send(row.restored(unchanged), source, outputs.apply(source));
             }
         }
         Verify.verify(next == rows.size(), "A row has no record");
@@ -341,6 +358,12 @@ final class RecordEvaluator {
         } else {
             fields.removeIf(field -> field.name().startsWith(RecordPlan.PREFIX));
             cells.add(ResultRows.jsonObject(fields));
+            fields.stream()
+                    .filter(field -> !field.isJson()
+                            && (fieldTypes.size() < TYPED_FIELDS_MAX || fieldTypes.containsKey(field.name())))
+                    .forEach(field -> fieldTypes
+                            .computeIfAbsent(field.name(), _ -> new HashSet<>())
+                            .add(field.type()));
         }
         return new Select(
                 "SELECT " + String.join(", ", cells) + " FROM (FROM "

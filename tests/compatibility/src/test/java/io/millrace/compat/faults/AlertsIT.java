@@ -110,6 +110,7 @@ class AlertsIT {
             "BrokerSlow",
             "StandbyStopped",
             "StandbyBehind",
+            "TableProblem",
             "BucketTransportFails",
             "TokensRefused",
             "DependencyFails");

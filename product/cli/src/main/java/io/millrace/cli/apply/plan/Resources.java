@@ -1,6 +1,7 @@
 package io.millrace.cli.apply.plan;
 
 import io.millrace.api.connector.SubmittedQuery;
+import io.millrace.api.connector.SubmittedTable;
 import io.millrace.formats.registry.SchemaSource;
 import io.millrace.formats.registry.VersionedSchema.Attachment;
 import io.millrace.formats.schema.SchemaReference;
@@ -116,7 +117,15 @@ public record Resources(
             Stream<String> ofQuery = Stream.ofNullable(config.get(SubmittedQuery.GROUP))
                     .filter(_ -> SubmittedQuery.isQuery(config))
                     .map(group -> TeamLimits.DEAD_LETTERS + group);
-            Set<String> names = Stream.concat(named, ofQuery).map(String::strip).collect(Collectors.toSet());
+            Stream<String> ofTable = SubmittedTable.isTable(config)
+                    ? Stream.of(
+                            config.getOrDefault(SubmittedTable.TABLE, ""),
+                            TeamLimits.DEAD_LETTERS + SubmittedTable.group(config))
+                    : Stream.empty();
+            Set<String> names = Stream.of(named, ofQuery, ofTable)
+                    .flatMap(each -> each)
+                    .map(String::strip)
+                    .collect(Collectors.toSet());
             try {
                 return Pattern.compile(config.getOrDefault("topics.regex", "").strip())
                         .asMatchPredicate()

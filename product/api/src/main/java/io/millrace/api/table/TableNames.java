@@ -1,0 +1,35 @@
+package io.millrace.api.table;
+
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The names that belong to a table. */
+public final class TableNames {
+    /** The only namespace of the cluster's catalogue. */
+    public static final String NAMESPACE = "millrace";
+
+    /** The base of the REST catalogue, on the ports of the HTTP API. */
+    public static final String CATALOG_PATH = "/v1/iceberg";
+
+    private static final Pattern VALID = Pattern.compile("\\w[\\w.-]{0,199}");
+
+    private TableNames() {}
+
+    /** The group that shows the table's lag, and whose ACLs decide who may write the table. A prefix of the name covers it. */
+    public static String group(String table) {
+        return table + "-table";
+    }
+
+    /** The connector that runs the writer of a submitted table. */
+    public static String connector(String table) {
+        return "table-" + table;
+    }
+
+    /** Returns the sentence that refuses an invalid name. */
+    public static Optional<String> problem(String table) {
+        return VALID.matcher(table).matches()
+                ? Optional.empty()
+                : Optional.of("The name of a table has up to 200 letters, digits, dots, dashes and underscores, and"
+                        + " starts with neither a dot nor a dash");
+    }
+}

@@ -1,0 +1,360 @@
+package io.millrace.cli;
+
+import static io.millrace.cli.InProcessCommands.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.server.BrokerServer;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** Runs {@code millrace table} on a broker with logins, and lets pyiceberg read the tables through its catalogue. */
+@Tag("system")
+@Timeout(600)
+class TableCommandsTest {
+    private static final JsonMapper JSON = new JsonMapper();
+    private static final Path PYTHON = Path.of("../../target/tools/iceberg/bin/python");
+
+    @TempDir
+    static Path files;
+
+    private static BrokerServer broker;
+    private static InProcessCommands root;
+    private static InProcessCommands ann;
+    private static String catalog;
+
+    @BeforeAll
+    static void start() throws Exception {
+        broker = InProcessCommands.broker(
+                files.resolve("data"),
+                Map.of(
+                        "listen", "SASL_PLAINTEXT://127.0.0.1:0,PLAINTEXT://127.0.0.1:0",
+                        "console.listen", "127.0.0.1:0",
+                        "metrics.listen", "127.0.0.1:0",
+                        "super.users", "User:ANONYMOUS;User:root"));
+        root = new InProcessCommands("--timeout 60 --bootstrap " + InProcessCommands.address(broker, "PLAINTEXT"));
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", InProcessCommands.address(broker, "PLAINTEXT")))) {
+            for (String user : List.of("root", "ann")) {
+                var credential = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
+                admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(user, credential, "secret")))
+                        .all()
+                        .get();
+            }
+        }
+        ann = new InProcessCommands("--timeout 60 --client-config "
+                + Files.writeString(files.resolve("ann.properties"), """
+                bootstrap.servers=%s
+                security.protocol=SASL_PLAINTEXT
+                sasl.mechanism=SCRAM-SHA-256
+                sasl.jaas.config=%s required username="ann" password="secret";
+                """.formatted(
+                        InProcessCommands.address(broker, "SASL_PLAINTEXT"), ScramLoginModule.class.getName())));
+        catalog = "http://127.0.0.1:"
+                + broker.consoleAddress().join().orElseThrow().getPort() + "/v1/iceberg";
+    }
+
+    @AfterAll
+    static void stop() {
+        broker.close();
+    }
+
+    /** Single quotes stand for double ones. */
+    private static Path file(String... lines) throws IOException {
+        return Files.write(
+                Files.createTempFile(files, "in", ""),
+                Stream.of(lines).map(line -> line.replace('\'', '"')).toList());
+    }
+
+    private static void produce(String topicAndOptions, String... lines) throws IOException {
+        root.run("produce " + topicAndOptions + " --file " + file(lines));
+    }
+
+    private static String create(String name) {
+        return "table create " + name + " --location " + files.resolve(name);
+    }
+
+    private static JsonNode status(String name) {
+        try {
+            return JSON.readTree(root.run("table status --json " + name));
+        } catch (JsonProcessingException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static HttpResponse<String> get(String user, String url) throws Exception {
+        var request = HttpRequest.newBuilder(URI.create(url));
+        if (!user.isEmpty()) {
+            request.header(
+                    "Authorization", "Basic " + Base64.getEncoder().encodeToString(Utils.utf8(user + ":secret")));
+        }
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        }
+    }
+
+    private static void writeWithSchema(String topic, String type, String schema, String... values) throws IOException {
+        root.run("schema register " + topic + "-value " + file(schema) + " --type " + type);
+        produce(topic + " --schema " + topic + "-value", values);
+        root.run(create(topic) + " --once");
+    }
+
+    @Test
+    void pyicebergReadsAllFormatsThroughTheCatalogue() throws Exception {
+        assumeTrue(Files.exists(PYTHON) || "1".equals(System.getenv("CHECK_STRICT")), "pyiceberg is not installed");
+        root.run("topic create plain avro proto described");
+        produce("plain --key k --header h=1 --header h=2", "{'n':3,'user-agent':'curl','o':{'tags':['a']}}");
+        root.run(create("plain") + " --once");
+        produce("plain", "{'n':12.5,'o':{'ok':true}}", "{'n':'-'}");
+        assertThat(root.run("table create plain --once"))
+                .contains("2 row(s) in 1 file(s). It lacks 1 record(s), which are in 'dlq.plain-table'");
+        assertThat(root.run("consume dlq.plain-table --until-end --json")).contains("its column has the type double");
+        String fields = "{'name':'price','type':{'type':'bytes','logicalType':'decimal','precision':9,'scale':2}},"
+                + "{'name':'at','type':{'type':'long','logicalType':'timestamp-millis'}},{'name':'raw','type':'bytes'},"
+                + "{'name':'m','type':{'type':'map','values':'float'}},{'name':'next','type':['null','R'],'default':null}";
+        writeWithSchema(
+                "avro",
+                "avro",
+                "{'type':'record','name':'R','fields':[{'name':'id','type':'int'}," + fields + "]}",
+                "{'id':1,'price':1.5,'at':'2026-01-31T12:00:00Z','raw':'AP8=','m':{'a':0.5}}");
+        writeWithSchema(
+                "avro",
+                "avro",
+                "{'type':'record','name':'R','fields':[{'name':'id','type':'long'}," + fields
+                        + ",{'name':'note','type':'string','default':''}]}",
+                "{'id':9007199254740993,'price':-2,'at':'1969-12-31T23:59:59Z','raw':'','m':{},'note':'new'}");
+        writeWithSchema(
+                "proto",
+                "protobuf",
+                "syntax = 'proto3'; import 'google/protobuf/timestamp.proto'; message P { uint64 id = 1; repeated I items = 2;"
+                        + " google.protobuf.Timestamp at = 3; double d = 4; message I { string s = 1; } }",
+                "{'id':18446744073709551615,'items':[{'s':'x'}],'at':'2026-01-31T12:00:00.123456Z','d':'NaN'}",
+                "{'d':1}");
+        writeWithSchema(
+                "described",
+                "json",
+                "{'type':'object','properties':{'id':{'type':'integer'},'day':{'type':'string','format':'date'}}}",
+                "{'id':1,'day':'2026-01-31','more':0.5}");
+
+        var python = new ProcessBuilder(
+                        PYTHON.toString(),
+                        "src/test/resources/read_tables.py",
+                        catalog,
+                        "root",
+                        "secret",
+                        "plain",
+                        "avro",
+                        "proto",
+                        "described")
+                .redirectError(files.resolve("python.log").toFile())
+                .start();
+        String rows = Utils.utf8(python.getInputStream().readAllBytes());
+        assertThat(python.waitFor())
+                .as(Files.readString(files.resolve("python.log")))
+                .isZero();
+        assertThat(rows.replace('"', '\'')).isEqualTo("""
+                {'n':3.0,'user_agent':'curl','o':{'tags':['a'],'ok':null},'kafka_key':'k','kafka_headers':[{'name':'h','value':'1'},{'name':'h','value':'2'}]}
+                {'n':12.5,'o':{'tags':null,'ok':true}}
+                {'id':1,'price':'1.50','at':'2026-01-31 12:00:00+00:00','raw':'00ff','m':[['a',0.5]]}
+                {'id':9007199254740993,'price':'-2.00','at':'1969-12-31 23:59:59+00:00','raw':'','note':'new'}
+                {'id':'18446744073709551615','items':[{'s':'x'}],'at':'2026-01-31 12:00:00.123456+00:00','d':NaN}
+                {'id':'0','d':1.0}
+                {'id':1,'day':'2026-01-31','more':0.5}
+                """);
+    }
+
+    @Test
+    void writesTheRowsOfAQueryAndRefusesToContinueWithoutIt() throws IOException {
+        root.run("topic create logs");
+        produce(
+                "logs",
+                "{'level':'ERROR','ms':3,'user':'ann'}",
+                "{'level':'INFO','ms':1,'user':'bob'}",
+                "{'level':'ERROR','ms':12.5,'user':'eve'}");
+        root.run(create("errors") + " --once", "--sql", "SELECT time, value.ms FROM logs WHERE value.level = 'ERROR'");
+        assertThat(
+                        root.run(
+                                "sql --json",
+                                "SELECT sum(ms) AS ms, bool_and(time = kafka_time) AS same, max(kafka_offset) AS last FROM iceberg.errors"))
+                .isEqualTo("{\"ms\":15.5,\"same\":true,\"last\":2}\n");
+        assertThat(root.run(ExitCode.USAGE, "table create errors --topic logs --once"))
+                .contains("Give it again: --sql");
+        assertThat(status("errors").path("state").asText()).isEqualTo("current");
+        assertThat(root.run("table status errors")).contains("load_catalog");
+        assertThat(root.run(ExitCode.NOT_FOUND, "sql", "FROM iceberg.none")).contains("Table 'none' does not exist");
+    }
+
+    @Test
+    void followsNewRecordsAndPartitionsUntilAnotherProcessTakesOver() throws Exception {
+        root.run("topic create live --partitions 1");
+        var output = new StringWriter();
+        CompletableFuture<Integer> first = root.start(create("live") + " --interval 1s", new PrintWriter(output));
+        eventually(() -> assertThat(output.toString()).contains("Writing 'live'"));
+        root.run("topic alter live --partitions 2");
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of(
+                        "bootstrap.servers",
+                        InProcessCommands.address(broker, "PLAINTEXT"),
+                        "transactional.id",
+                        "live"),
+                new StringSerializer(),
+                new StringSerializer())) {
+            producer.initTransactions();
+            for (int n = 0; n < 3; n++) {
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>("live", n / 2, null, "{\"n\":" + n + '}'))
+                        .get();
+                (n == 1 ? (Runnable) producer::abortTransaction : (Runnable) producer::commitTransaction).run();
+            }
+        }
+        eventually(() -> assertThat(status("live").path("rows").asLong())
+                .as(output::toString)
+                .isEqualTo(2));
+        root.run("table create live --once");
+        assertThat(first.join()).isEqualTo(ExitCode.FAILED);
+        assertThat(output.toString()).contains("Another process writes the table now");
+        assertThat(root.run("sql --json", "SELECT list(n ORDER BY n) AS n FROM iceberg.live"))
+                .isEqualTo("{\"n\":[0.0,2.0]}\n");
+        assertThat(status("live").path("problem").isNull()).isTrue();
+    }
+
+    @Test
+    void stopsWithTheReasonIfRecordsAreGone() throws Exception {
+        root.run("topic create lossy --partitions 1");
+        produce("lossy", "{'n':0}");
+        root.run(create("lossy") + " --once");
+        produce("lossy", "{'n':1}");
+        root.run("topic purge lossy");
+        produce("lossy", "{'n':2}");
+        assertThat(root.run(ExitCode.FAILED, "table create lossy --once"))
+                .contains("Offsets 1 to 1 of lossy-0 were deleted");
+        assertThat(status("lossy").path("state").asText()).isEqualTo("failed");
+        assertThat(root.run(ExitCode.FAILED, "doctor")).contains("Table lossy (failed): Offsets 1 to 1");
+        assertThat(get(
+                                "",
+                                "http://127.0.0.1:"
+                                        + broker.metricsAddress().orElseThrow().getPort() + "/metrics")
+                        .body())
+                .contains("millrace_table_problem{table=\"lossy\"} 1");
+        assertThat(get("root", catalog + "/v1/namespaces/millrace/tables/lossy").statusCode())
+                .isEqualTo(200);
+        assertThat(root.run("table create lossy --once --accept-loss")).contains("2 row(s)");
+        assertThat(status("lossy").path("state").asText()).isEqualTo("current");
+
+        root.run("table delete lossy");
+        assertThat(get("root", catalog + "/v1/namespaces/millrace/tables/lossy").body())
+                .contains("NoSuchTableException");
+        assertThat(root.run(create("lossy") + " --once")).contains("2 row(s)");
+        root.run("topic delete lossy");
+        root.run("topic create lossy --partitions 1");
+        assertThat(root.run(ExitCode.FAILED, "table create lossy --once")).contains("created again");
+        root.run("table delete lossy");
+    }
+
+    @Test
+    @ResourceLock("the host of queries")
+    void workerRunsASubmittedTableWhichExportShows() throws Exception {
+        root.run("topic create sales");
+        Files.createDirectory(files.resolve("plugins"));
+        produce("sales", "{'id':1}");
+        int port;
+        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = free.getLocalPort();
+        }
+        var log = new StringWriter();
+        var out = new PrintWriter(log);
+        Thread worker = Thread.ofPlatform()
+                .daemon()
+                .start(() -> Main.run(
+                        root.arguments("connect --listen 127.0.0.1:" + port + " --plugins " + files.resolve("plugins")),
+                        out,
+                        out));
+        try {
+            eventually(() -> assertThat(log.toString()).contains("has joined"));
+            String submit = create("sales") + " --submit --interval 1s --column id=long,price=decimal(9,2)";
+            assertThat(root.run(submit)).contains("Submitted the table sales as connector 'table-sales'");
+            produce("sales", "{'id':2,'price':1.5}");
+            eventually(() -> assertThat(root.run("table status --json")).containsPattern("\"sales\".*\"rows\":2"));
+            assertThat(root.run("export"))
+                    .contains(
+                            "TableConnector",
+                            "id=long,price=decimal(9,2)",
+                            files.resolve("sales").toString());
+            root.run("table delete sales");
+            eventually(() -> assertThat(root.run("connector list")).doesNotContain("table-sales"));
+        } finally {
+            worker.interrupt();
+            worker.join();
+        }
+    }
+
+    @Test
+    void refusesToStartATableWhoseSchemasAreInAnotherRegistry() throws Exception {
+        root.run("topic create foreign");
+        root.run("produce foreign --format raw --file "
+                + Files.write(files.resolve("foreign.bin"), new byte[] {0, 0, 0, 3, 9, 2, 2}));
+        assertThat(root.run(ExitCode.FAILED, create("foreign") + " --once"))
+                .contains("Schema 777 is not in the registry", "--registry");
+        assertThat(root.run(create("foreign") + " --once --dead-letters foreign-letters"))
+                .contains("It lacks 1 record(s)");
+    }
+
+    @Test
+    void refusesACompactedTopicUnlessItsHistoryIsWanted() {
+        root.run("topic create users --config cleanup.policy=compact");
+        assertThat(root.run(ExitCode.FAILED, create("users") + " --once")).contains("--history");
+        assertThat(files.resolve("users")).doesNotExist();
+        assertThat(root.run(create("users") + " --once --history")).contains("0 row(s)");
+    }
+
+    @Test
+    void readingNeedsReadOnTheTopicAndWritingAlsoOnTheGroup() throws Exception {
+        root.run("topic create salaries open");
+        root.run(create("salaries") + " --once");
+        root.run("acl add --user ann --topic open --read");
+        assertThat(ann.run(ExitCode.FAILED, create("open") + " --once")).contains("group open-table");
+        assertThat(files.resolve("open")).doesNotExist();
+        root.run("acl add --user ann --group open-table --read");
+        ann.run(create("open") + " --once");
+        assertThat(ann.run("table status")).contains("open").doesNotContain("salaries");
+        ann.run(ExitCode.NOT_FOUND, "table delete salaries");
+        String tables = catalog + "/v1/namespaces/millrace/tables";
+        assertThat(get("ann", tables).body()).contains("open").doesNotContain("salaries");
+        assertThat(get("ann", tables + "/open").statusCode()).isEqualTo(200);
+        assertThat(get("ann", tables + "/salaries").statusCode()).isEqualTo(403);
+        assertThat(get("", tables + "/open").statusCode()).isEqualTo(401);
+    }
+}

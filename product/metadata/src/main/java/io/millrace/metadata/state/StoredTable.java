@@ -1,0 +1,49 @@
+package io.millrace.metadata.state;
+
+/**
+ * The entry of an Iceberg table in the cluster's catalogue. Brokers never open its files.
+ *
+ * @param metadataLocation the current metadata file; empty before the first commit
+ * @param metadata the JSON that readers get, compressed with gzip, in base64. Empty for a table of an outside catalogue
+ * @param problem the reason why the writer has stopped or retries; empty if there is none
+ */
+public record StoredTable(
+        String id,
+        String replaces,
+        String topic,
+        Place place,
+        String metadataLocation,
+        String metadata,
+        Totals totals,
+        String problem)
+        implements Successor {
+    public static final int METADATA_CHARS_MAX = 96 << 10;
+
+    /** The limit for the metadata without compression. */
+    public static final int JSON_BYTES_MAX = 2 << 20;
+
+    /**
+     * The addresses of a table. Those that do not apply are empty.
+     *
+     * @param location {@code s3://BUCKET/PREFIX} or {@code file:///DIRECTORY}, without escapes
+     * @param catalog the URL of an outside catalogue, and after a space the table's name in it
+     */
+    public record Place(String location, String endpoint, String region, boolean pathStyle, String catalog) {
+        public Place at(String other) {
+            return new Place(other, endpoint, region, pathStyle, catalog);
+        }
+    }
+
+    /** The contents of the current snapshot, and the records that are dead letters instead of rows. */
+    public record Totals(long rows, long files, long bytes, long deadLetters, long committedMs) {
+        public static final Totals NONE = new Totals(0, 0, 0, 0, 0);
+    }
+
+    public boolean hasCommit() {
+        return !metadataLocation.isEmpty();
+    }
+
+    public StoredTable withMetadata(String other) {
+        return new StoredTable(id, replaces, topic, place, metadataLocation, other, totals, problem);
+    }
+}

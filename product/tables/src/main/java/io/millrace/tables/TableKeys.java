@@ -1,0 +1,21 @@
+package io.millrace.tables;
+
+/** The keys of Millrace in the properties of a table, and in the summaries of its snapshots. */
+public final class TableKeys {
+    public static final String NAME = "millrace.table";
+    public static final String TOPIC = "millrace.topic";
+    public static final String QUERY = "millrace.query";
+
+    /** The process that has claimed the table last. A rollback does not change a property. */
+    public static final String WRITER = "millrace.writer";
+
+    /** The rows after the last commit of Millrace. Only a property. */
+    public static final String ROWS = "millrace.rows";
+
+    public static final String CLUSTER_ID = "millrace.cluster-id";
+    public static final String TOPIC_ID = "millrace.topic-id";
+    public static final String OFFSETS = "millrace.offsets";
+    public static final String DEAD_LETTERS = "millrace.dead-letters";
+
+    private TableKeys() {}
+}

@@ -1,0 +1,135 @@
+package io.millrace.tables.column;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.formats.ByteText;
+import io.millrace.formats.schema.NamedBranch;
+import io.millrace.formats.schema.UnpairedSurrogates;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.DateTimeException;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.HexFormat;
+import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.Types;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+
+/** Writes a decoded value as the JSON from which DuckDB reads a scalar type without a loss. */
+final class ColumnValues {
+    private static final JsonMapper JSON = new JsonMapper();
+    private static final HexFormat ESCAPES = HexFormat.of().withPrefix("\\x");
+    private static final int YEAR_MAX = 9999;
+    private static final int DIGITS_MAX = 400;
+
+    private ColumnValues() {}
+
+    /** A record within a union keeps the name of its type as a field. */
+    static @Nullable Object withoutBranch(@Nullable Object value) {
+        if (value instanceof NamedBranch branch) {
+            return branch.isRecord() ? branch.asObject() : branch.value();
+        }
+        return value;
+    }
+
+    /** Returns false if the value does not fit. The output is then incomplete. */
+    static boolean write(Type type, Object value, JsonGenerator out) throws IOException {
+        try {
+            String text = switch (type) {
+                case Types.StringType _ -> text(value);
+                case Types.BooleanType _ -> value instanceof Boolean ? value.toString() : null;
+                case Types.IntegerType _ -> Integer.toString(decimal(value).intValueExact());
+                case Types.LongType _ -> Long.toString(decimal(value).longValueExact());
+                case Types.DoubleType _ -> floating(value);
+                case Types.DecimalType column -> fixed(decimal(value), column);
+                case Types.BinaryType _ ->
+                    ESCAPES.formatHex(value instanceof String string ? Utils.utf8(string) : (byte[]) value);
+                case Types.DateType _ ->
+                    inRange(LocalDate.parse((String) value).atStartOfDay())
+                            .toLocalDate()
+                            .toString();
+                case Types.TimestampType column -> time((String) value, column.shouldAdjustToUTC());
+                default -> null;
+            };
+            if (text == null || UnpairedSurrogates.occurIn(text)) {
+                return false;
+            }
+            out.writeString(text);
+            return true;
+        } catch (ClassCastException | ArithmeticException | NumberFormatException | DateTimeException otherType) {
+            return false;
+        }
+    }
+
+    /** Text holds every value: numbers with their digits, objects and lists as JSON. */
+    static String text(Object value) throws JsonProcessingException {
+        return switch (value) {
+            case String string -> string;
+            case byte[] bytes -> ByteText.of(bytes);
+            case BigDecimal number when Math.abs((long) number.scale()) < DIGITS_MAX -> number.toPlainString();
+            case Number _, Boolean _ -> value.toString();
+            default -> JSON.writeValueAsString(value);
+        };
+    }
+
+    /** Rounds a fraction as every reader of JSON does, but never a whole number, which can be an id. */
+    private static @Nullable String floating(Object value) {
+        Number number = (Number) value;
+        if (number instanceof Double || number instanceof Float) {
+            return number.toString();
+        }
+        boolean fits = isInteger(number) ? isExactAsDouble(number) : Double.isFinite(number.doubleValue());
+        return fits ? Double.toString(number.doubleValue()) : null;
+    }
+
+    static boolean isInteger(Number number) {
+        return !(number instanceof BigDecimal || number instanceof Double || number instanceof Float);
+    }
+
+    static boolean isExactAsDouble(Number integer) {
+        double rounded = integer.doubleValue();
+        return Math.abs(rounded) < 0x1p53
+                || (Double.isFinite(rounded)
+                        && new BigDecimal(rounded).compareTo(new BigDecimal(integer.toString())) == 0);
+    }
+
+    /** Arithmetic on a number such as 1e999999999 would take minutes. */
+    private static BigDecimal decimal(Object value) {
+        BigDecimal number = value instanceof BigDecimal exact ? exact : new BigDecimal(((Number) value).toString());
+        if (Math.abs((long) number.scale()) > DIGITS_MAX) {
+            throw new ArithmeticException("too many digits");
+        }
+        return number;
+    }
+
+    private static @Nullable String fixed(BigDecimal number, Types.DecimalType column) {
+        BigDecimal scaled = number.setScale(column.scale(), RoundingMode.UNNECESSARY);
+        return scaled.precision() <= column.precision() ? scaled.toPlainString() : null;
+    }
+
+    /** Format 2 of Iceberg has microseconds. */
+    private static String time(String text, boolean hasZone) {
+        String iso = text.replace(' ', 'T');
+        LocalDateTime time = hasZone
+                ? OffsetDateTime.parse(iso)
+                        .withOffsetSameInstant(ZoneOffset.UTC)
+                        .toLocalDateTime()
+                : LocalDateTime.parse(iso);
+        return DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(inRange(time).truncatedTo(ChronoUnit.MICROS))
+                + (hasZone ? "Z" : "");
+    }
+
+    private static LocalDateTime inRange(LocalDateTime time) {
+        if (time.getYear() < 1 || time.getYear() > YEAR_MAX) {
+            throw new DateTimeException("out of range");
+        }
+        return time;
+    }
+}

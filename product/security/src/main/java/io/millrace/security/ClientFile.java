@@ -1,15 +1,9 @@
 package io.millrace.security;
 
 import io.millrace.security.sasl.SaslExchange;
-import io.millrace.security.tls.TrustStoreFile;
-import java.io.IOException;
-import java.io.StringReader;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Properties;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
@@ -21,10 +15,6 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 public final class ClientFile {
     private static final int BROKERS_MAX = 5;
     private static final String LOGIN_MODULES = "org.apache.kafka.common.security.";
-
-    /** A setting that continues on further lines stays in the file, where the later one replaces it. */
-    private static final Pattern TRUST_LINE =
-            Pattern.compile("(?m)^ssl\\.truststore\\.(type|certificates)=.*(?<!\\\\)$\\R?");
 
     private final Map<String, String> settings = new LinkedHashMap<>();
 
@@ -56,40 +46,6 @@ public final class ClientFile {
         set(SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG, certificates);
     }
 
-    /**
-     * Returns the text of a client file that also trusts these certificates. That is the same text if it does already, or has no TLS.
-     *
-     * @param certificates see {@link TrustStoreFile#union}
-     * @throws IOException if the file names a trust store, which is not Millrace's to change
-     */
-    public static String alsoTrusting(String text, String certificates) throws IOException {
-        var present = new Properties();
-        try {
-            present.load(new StringReader(text));
-        } catch (IllegalArgumentException e) {
-            throw new IOException(e.getMessage(), e);
-        }
-        String protocol = present.getProperty(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "");
-        if (!protocol.strip().toUpperCase(Locale.ROOT).endsWith(SecurityProtocol.SSL.name)) {
-            return text;
-        }
-        String store = present.getProperty(SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG);
-        if (store != null) {
-            throw new IOException("it has its certificates in " + store);
-        }
-        String own = present.getProperty(SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG, "");
-        String both = TrustStoreFile.union(own, certificates);
-        if (both.equals(TrustStoreFile.union(own, own))) {
-            return text;
-        }
-        return TRUST_LINE.matcher(text).replaceAll("").stripTrailing()
-                + '\n'
-                + line(SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG, "PEM")
-                + '\n'
-                + line(SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG, both)
-                + '\n';
-    }
-
     public void set(String key, String value) {
         settings.put(key, value);
     }
@@ -108,7 +64,7 @@ public final class ClientFile {
     }
 
     /** Uses only ASCII, because Kafka's tools read ISO 8859-1, and {@code millrace} reads UTF-8. */
-    private static String line(String key, String value) {
+    public static String line(String key, String value) {
         return escaped(value)
                 .chars()
                 .mapToObj(c -> c > '~' ? "\\u" + HexFormat.of().toHexDigits((char) c) : Character.toString(c))

@@ -7,8 +7,8 @@ import io.millrace.cli.command.PropertiesFile;
 import io.millrace.client.ClusterAdmin;
 import io.millrace.metadata.standby.FailoverCluster;
 import io.millrace.protocol.operation.OperationType;
-import io.millrace.security.ClientFile;
 import io.millrace.security.OwnerOnlyFile;
+import io.millrace.security.tls.ClientFileTrust;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,7 +78,7 @@ final class StandbyTrustCommand extends StandbySubcommand {
             String before = Files.readString(file);
             String text = before;
             for (String certificates : authorities) {
-                text = ClientFile.alsoTrusting(text, certificates);
+                text = ClientFileTrust.alsoTrusting(text, certificates);
             }
             return text.equals(before) ? Optional.empty() : Optional.of(text);
         } catch (IOException e) {

@@ -11,6 +11,7 @@ import io.millrace.protocol.operation.OperationType;
 import io.millrace.security.ClientFile;
 import io.millrace.security.OwnerOnlyFile;
 import io.millrace.security.sasl.SaslExchange;
+import io.millrace.security.tls.ClientFileTrust;
 import io.millrace.security.tls.TrustStoreFile;
 import io.millrace.server.settings.ClientFileUpdates;
 import java.io.IOException;
@@ -81,7 +82,8 @@ record UserFile(Path file, String user, ClientOptions client) {
             String text = contents(password).text(other.map(UserFile::comment).orElse("") + bootstrap);
             Optional<String> certificates = other.flatMap(FailoverCluster::certificates);
             OwnerOnlyFile.write(
-                    pending(), certificates.isPresent() ? ClientFile.alsoTrusting(text, certificates.get()) : text);
+                    pending(),
+                    certificates.isPresent() ? ClientFileTrust.alsoTrusting(text, certificates.get()) : text);
         } catch (IOException e) {
             throw CliException.failed("Cannot write " + file + ": " + e + ". Nothing was changed.", e);
         }

@@ -9,6 +9,7 @@ import io.millrace.metadata.StateParts;
 import io.millrace.metadata.standby.FailoverCluster;
 import io.millrace.security.ClientFile;
 import io.millrace.security.OwnerOnlyFile;
+import io.millrace.security.tls.ClientFileTrust;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,7 +92,7 @@ public final class ClientFileUpdates implements MetadataLog.ImageListener {
                 "the addresses of the brokers",
                 text -> MARKED.matcher(text).replaceFirst(Matcher.quoteReplacement(latest)));
         otherCertificates.ifPresent(certificates ->
-                edit("the authority of the other cluster", text -> ClientFile.alsoTrusting(text, certificates)));
+                edit("the authority of the other cluster", text -> ClientFileTrust.alsoTrusting(text, certificates)));
     }
 
     private interface Edit {

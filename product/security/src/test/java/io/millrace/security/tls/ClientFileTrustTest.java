@@ -1,9 +1,7 @@
-package io.millrace.security;
+package io.millrace.security.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.security.tls.ClusterIssuedCertificate;
-import io.millrace.security.tls.TrustStoreFile;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.Properties;
@@ -12,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class ClientFileTest {
+class ClientFileTrustTest {
     private static final String TLS = "security.protocol=SASL_SSL\n";
     private static final String KEY = "ssl.truststore.certificates";
 
@@ -38,19 +36,19 @@ class ClientFileTest {
     void addsCertificatesOnceAndKeepsTheRest(String lineBreak) throws IOException {
         String text = TLS + KEY + '=' + own.strip().replace("\n", lineBreak) + "\r\nacks=all";
 
-        String both = ClientFile.alsoTrusting(text, otherWithKey);
+        String both = ClientFileTrust.alsoTrusting(text, otherWithKey);
 
         assertThat(read(both))
                 .containsOnlyKeys("security.protocol", "acks", "ssl.truststore.type", KEY)
                 .containsEntry(KEY, TrustStoreFile.union(own, otherWithKey));
         assertThat(both).doesNotContain("PRIVATE KEY");
-        assertThat(ClientFile.alsoTrusting(both, otherWithKey)).isEqualTo(both);
+        assertThat(ClientFileTrust.alsoTrusting(both, otherWithKey)).isEqualTo(both);
     }
 
     @Test
     void keepsTheAuthoritiesOfTheJdk() throws IOException {
-        assertThat(ClientFile.alsoTrusting(TLS, "")).isEqualTo(TLS);
-        assertThat(read(ClientFile.alsoTrusting(TLS, own)).getProperty(KEY))
+        assertThat(ClientFileTrust.alsoTrusting(TLS, "")).isEqualTo(TLS);
+        assertThat(read(ClientFileTrust.alsoTrusting(TLS, own)).getProperty(KEY))
                 .endsWith(own)
                 .hasSizeGreaterThan(own.length());
     }
@@ -59,6 +57,6 @@ class ClientFileTest {
     void leavesAFileWithoutTlsAlone() throws IOException {
         String text = "security.protocol=SASL_PLAINTEXT\n";
 
-        assertThat(ClientFile.alsoTrusting(text, own)).isEqualTo(text);
+        assertThat(ClientFileTrust.alsoTrusting(text, own)).isEqualTo(text);
     }
 }

@@ -3,18 +3,24 @@ package io.millrace.migration.backup;
 import static io.millrace.client.AdminResponses.await;
 
 import io.millrace.client.Pieces;
+import io.millrace.client.TransactionalProducers;
 import io.millrace.migration.cluster.ClusterSnapshot;
 import io.millrace.migration.cluster.TransferWarnings;
+import io.millrace.migration.records.PartitionRange;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
@@ -31,6 +37,9 @@ final class ConsistentSnapshot {
     /** The fields of a transaction's description, of which a commit changes at least one. */
     private record Stage(TransactionState state, long producerId, int epoch, OptionalLong startTimeMs) {}
 
+    /** The state of a transactional producer in one partition. */
+    private record Writer(TopicPartition partition, long producerId, int epoch, int lastSequence, boolean isOpen) {}
+
     /** @param limit how long to wait for a pause if the cut is refused */
     static ClusterSnapshot take(
             Admin admin, Supplier<ClusterSnapshot> read, CommitCut cut, Duration limit, TransferWarnings warnings) {
@@ -41,8 +50,15 @@ final class ConsistentSnapshot {
             try {
                 Map<String, Stage> before = stages(admin);
                 ClusterSnapshot snapshot = read.get();
+                Set<Writer> unlisted = unlistedWriters(admin, snapshot, before);
+                boolean areIdle = unlisted.stream().noneMatch(Writer::isOpen);
+                if (areIdle && !unlisted.isEmpty()) {
+                    snapshot = read.get();
+                    areIdle = unlisted.equals(unlistedWriters(admin, snapshot, before));
+                }
                 Map<String, Stage> after = stages(admin);
-                if (after.equals(before)
+                if (areIdle
+                        && after.equals(before)
                         && after.values().stream()
                                 .noneMatch(stage -> stage.state() == TransactionState.PREPARE_COMMIT)) {
                     return snapshot;
@@ -50,7 +66,10 @@ final class ConsistentSnapshot {
                 try {
                     return cut.take(snapshot);
                 } catch (KafkaException e) {
-                    problem = "they committed without a pause for " + limit.toSeconds()
+                    problem = (areIdle
+                                    ? "they committed without a pause for "
+                                    : "the user lacks Describe on their transactional ids, they were active for ")
+                            + limit.toSeconds()
                             + " s, and the cluster did not hold them back (" + e.getMessage()
                             + "). Use a user with Alter on the cluster, or pause the transactional producers while a backup starts.";
                 }
@@ -63,6 +82,28 @@ final class ConsistentSnapshot {
         } while (System.nanoTime() - startNanos < limit.toNanos());
         warnings.addOmission(RISK, RISK + problem);
         return read.get();
+    }
+
+    /** The coordinators list only the transactional ids that the user may describe. The partitions show the other producers to any reader. */
+    private static Set<Writer> unlistedWriters(Admin admin, ClusterSnapshot snapshot, Map<String, Stage> listed) {
+        Set<Long> listedIds = listed.values().stream().map(Stage::producerId).collect(Collectors.toSet());
+        Set<Writer> writers = new HashSet<>();
+        TransactionalProducers.in(
+                        admin,
+                        snapshot.ranges().stream()
+                                .map(PartitionRange::partition)
+                                .toList())
+                .forEach((partition, state) -> {
+                    if (!listedIds.contains(state.producerId())) {
+                        writers.add(new Writer(
+                                partition,
+                                state.producerId(),
+                                state.producerEpoch(),
+                                state.lastSequence(),
+                                state.currentTransactionStartOffset().isPresent()));
+                    }
+                });
+        return writers;
     }
 
     private static Map<String, Stage> stages(Admin admin) {

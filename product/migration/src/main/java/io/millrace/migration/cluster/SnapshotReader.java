@@ -24,9 +24,12 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the topics and offsets of a running cluster. Changes nothing there. */
 public final class SnapshotReader {
@@ -78,7 +81,7 @@ public final class SnapshotReader {
         var descriptions = admin.describeTopics(names).topicNameValues();
         var configs = new ResourceReader(admin).requestConfigs(ConfigResource.Type.TOPIC, names);
         List<TopicDefinition> topics = names.stream()
-                .map(name -> definition(await(descriptions.get(name)), await(configs.get(name)), shared))
+                .map(name -> definition(await(descriptions.get(name)), config(name, configs.get(name)), shared))
                 .toList();
         boolean isMillrace = await(configs.get(names.getFirst())).get(TopicConfigs.DURABILITY) != null;
         Map<String, TopicOrigin> origins = isMillrace ? TopicOrigins.read(cluster.admin(), names) : Map.of();
@@ -87,6 +90,16 @@ public final class SnapshotReader {
                         .map(origin -> topic.with(Map.of(TopicConfigs.COPIED_FROM, origin.text())))
                         .orElse(topic))
                 .toList();
+    }
+
+    /** The broker's refusal names neither the topic nor the permission. */
+    private static Config config(String topic, @Nullable KafkaFuture<Config> response) {
+        try {
+            return await(response);
+        } catch (TopicAuthorizationException _) {
+            throw new TopicAuthorizationException(
+                    "the user needs DescribeConfigs on the topic " + topic + " to copy its settings", Set.of(topic));
+        }
     }
 
     private TopicDefinition definition(

@@ -2,6 +2,7 @@ package io.millrace.migration.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.reflect.Reflection;
 import io.millrace.migration.MigrationBroker;
 import io.millrace.migration.SilentListener;
 import io.millrace.migration.cluster.ClusterPolicies;
@@ -18,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
@@ -55,11 +58,11 @@ class IncompleteBackupTest {
     void failsIfTransactionsNeverPauseAndTheCutIsRefused(@TempDir Path data) throws IOException {
         try (var broker = new MigrationBroker(data, Map.of("transaction.state.log.num.partitions", "1"));
                 var producer = broker.producer(Map.of("transactional.id", "busy"))) {
-            broker.create("orders", 1, Map.of());
+            broker.create("state", 1, Map.of());
             producer.initTransactions();
             Supplier<ClusterSnapshot> duringACommit = () -> {
                 producer.beginTransaction();
-                var _ = producer.send(new ProducerRecord<>("orders", "a"));
+                var _ = producer.send(new ProducerRecord<>("state", "a"));
                 producer.commitTransaction();
                 return SNAPSHOT;
             };
@@ -72,6 +75,38 @@ class IncompleteBackupTest {
             assertThat(report().lines()).anyMatch(line -> line.contains("in only some of their partitions"));
 
             ConsistentSnapshot.take(broker.logs().admin(), duringACommit, cut -> cut, Duration.ZERO, warnings);
+            assertThat(report().hasFailed()).isFalse();
+        }
+    }
+
+    @Test
+    void noticesTransactionsThatTheUserMayNotList(@TempDir Path data) throws IOException {
+        try (var broker = new MigrationBroker(data, Map.of("transaction.state.log.num.partitions", "1"));
+                var producer = broker.producer(Map.of("transactional.id", "hidden"))) {
+            broker.create("state", 1, Map.of());
+            producer.initTransactions();
+            Admin admin = broker.logs().admin();
+            Admin restricted = Reflection.newProxy(
+                    Admin.class,
+                    (_, method, arguments) -> method.getName().equals("listTransactions")
+                            ? admin.listTransactions(
+                                    new ListTransactionsOptions().filterProducerIds(List.of(Long.MAX_VALUE)))
+                            : method.invoke(admin, arguments));
+            Supplier<ClusterSnapshot> duringACommit = () -> {
+                producer.beginTransaction();
+                var _ = producer.send(new ProducerRecord<>("state", "a"));
+                producer.commitTransaction();
+                return SNAPSHOT;
+            };
+            CommitCut refused = _ -> {
+                throw new ClusterAuthorizationException("not allowed");
+            };
+
+            ConsistentSnapshot.take(restricted, duringACommit, refused, Duration.ZERO, warnings);
+            assertThat(report().hasFailed()).isTrue();
+            assertThat(report().lines()).anyMatch(line -> line.contains("lacks Describe on their transactional ids"));
+
+            ConsistentSnapshot.take(restricted, () -> SNAPSHOT, refused, Duration.ofMinutes(1), warnings);
             assertThat(report().hasFailed()).isFalse();
         }
     }

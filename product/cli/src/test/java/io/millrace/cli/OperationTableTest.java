@@ -303,7 +303,7 @@ class OperationTableTest {
                         new AccessControlEntry("User:ann", "*", AclOperation.READ, AclPermissionType.ALLOW))))
                 .all()
                 .get();
-        var request = new FindReadEndsCall.Request(List.of("readable"));
+        var request = new FindReadEndsCall.Request(Map.of("readable", List.of(0)));
 
         Awaitility.await()
                 .atMost(Duration.ofMinutes(1))

@@ -11,6 +11,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.protocol.operation.OperationType;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,10 +45,10 @@ public final class FindReadEndsOperation implements Operation<Request, Response>
 
     @Override
     public void authorize(OperationContext context, Request request) {
-        if (request.topicNames().isEmpty()) {
+        if (request.partitions().isEmpty()) {
             throw new InvalidRequestException("Name at least one topic.");
         }
-        request.topicNames().forEach(topic -> context.requireOnTopic(AclOperation.READ, topic));
+        request.partitions().keySet().forEach(topic -> context.requireOnTopic(AclOperation.READ, topic));
     }
 
     @Override
@@ -62,22 +63,28 @@ public final class FindReadEndsOperation implements Operation<Request, Response>
 
     @Override
     public CompletableFuture<Response> run(OperationContext context, Request request) {
-        Set<String> names = Set.copyOf(request.topicNames());
         if (!pace.tryStart()) {
-            throw new OperationNotAttemptedException("They are finding the ends of other readers.");
+            throw new OperationNotAttemptedException("they pause after each attempt of a reader");
         }
         try {
             return CompletableFuture.completedFuture(
-                    new Response(cuts.take(image -> partitions(image, names)).ends()));
+                    new Response(cuts.take(image -> partitions(image, request)).ends()));
         } finally {
             pace.finish();
         }
     }
 
-    private static Map<TopicIdPartition, PartitionImage> partitions(ClusterImage image, Set<String> names) {
+    /** Leaves out the other partitions of the topics, which may be offline. */
+    static Map<TopicIdPartition, PartitionImage> partitions(ClusterImage image, Request request) {
+        Map<String, Set<Integer>> wanted = new HashMap<>();
+        request.partitions().forEach((topic, numbers) -> wanted.put(topic, Set.copyOf(numbers)));
         Map<TopicIdPartition, PartitionImage> partitions = PointCoverage.partitions(
-                image, topic -> names.contains(topic.name()) && !InternalTopics.contains(topic));
-        partitions.keySet().removeIf(PointCoverage::isGroupShard);
+                image, topic -> wanted.containsKey(topic.name()) && !InternalTopics.contains(topic));
+        partitions
+                .keySet()
+                .removeIf(id -> !PointCoverage.isTransactionShard(id)
+                        && (PointCoverage.isGroupShard(id)
+                                || !wanted.getOrDefault(id.topic(), Set.of()).contains(id.partition())));
         return partitions;
     }
 }

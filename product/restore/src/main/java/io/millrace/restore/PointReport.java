@@ -6,8 +6,10 @@ import io.millrace.remote.restore.PointFormatV1;
 import io.millrace.remote.restore.SavedGroup;
 import io.millrace.remote.restore.SavedPartition;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.utils.Utils;
 
@@ -27,6 +29,13 @@ record PointReport(
 
     static PointReport of(Map<TopicIdPartition, String> problems) {
         return new PointReport(true, Map.copyOf(problems), List.of(), List.of());
+    }
+
+    /** Leaves out the problems of other partitions. A coordinator reports each missing commit marker, whichever topics a cut has. */
+    PointReport about(Set<TopicIdPartition> selected) {
+        Map<TopicIdPartition, String> own = new HashMap<>(problems);
+        own.keySet().retainAll(selected);
+        return new PointReport(done, own, partitions, groups);
     }
 
     byte[] encode() {

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicIdPartition;
@@ -66,8 +67,16 @@ public record TakeCutOperation(MetadataLog metadata, int brokerId, CutStepOperat
 
     /** Blocks. The function selects the partitions, with those of the coordinators. */
     Cut take(Function<ClusterImage, Map<TopicIdPartition, PartitionImage>> selection) {
-        Map<TopicIdPartition, PartitionImage> partitions = selection.apply(latest());
-        var steps = new PointSteps(this::send, ThreadLocalRandom.current().nextLong(), partitions, false);
+        return take(this::send, () -> selection.apply(latest()));
+    }
+
+    static Cut take(PointSteps.Leaders leaders, Supplier<Map<TopicIdPartition, PartitionImage>> selection) {
+        Map<TopicIdPartition, PartitionImage> partitions = selection.get();
+        var steps = new PointSteps(
+                (broker, step) -> leaders.send(broker, step).thenApply(report -> report.about(partitions.keySet())),
+                ThreadLocalRandom.current().nextLong(),
+                partitions,
+                false);
         try {
             steps.cut(
                     partitions.keySet().stream()
@@ -75,7 +84,7 @@ public record TakeCutOperation(MetadataLog metadata, int brokerId, CutStepOperat
                             .collect(Collectors.toMap(id -> id, SavedPartition::empty)),
                     Set.of());
             PointReport report = steps.upload();
-            steps.checkLeaders(selection.apply(latest()));
+            steps.checkLeaders(selection.get());
             return cut(report);
         } catch (KafkaException e) {
             throw new OperationNotAttemptedException(String.valueOf(e.getMessage()));

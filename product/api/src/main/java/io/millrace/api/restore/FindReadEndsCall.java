@@ -4,14 +4,15 @@ import io.millrace.protocol.operation.OperationType;
 import java.util.List;
 import java.util.Map;
 
-/** Gives a reader the ends of its topics at a moment between two commits. It needs only Read on those topics. */
+/** Gives a reader the ends of its partitions at a moment between two commits. It needs only Read on their topics. */
 public final class FindReadEndsCall {
     public static final OperationType<Request, Response> TYPE =
             OperationType.json("FindReadEnds", Request.class, Response.class);
 
-    public record Request(List<String> topicNames) {}
+    /** @param partitions the numbers of the partitions, by topic */
+    public record Request(Map<String, List<Integer>> partitions) {}
 
-    /** @param ends the high watermarks, by topic and partition. Internal and unknown topics are left out */
+    /** @param ends the high watermarks by topic, in the order of the partitions' numbers. Internal topics and unknown partitions are left out */
     public record Response(Map<String, List<Long>> ends) {}
 
     private FindReadEndsCall() {}

@@ -1,24 +1,27 @@
 package io.millrace.cli.record;
 
-import static io.millrace.client.AdminResponses.await;
-
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
+import com.google.common.collect.Streams;
 import com.google.common.collect.TreeRangeSet;
 import io.millrace.api.restore.FindReadEndsCall;
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ExitCode;
 import io.millrace.client.ClusterAdmin;
 import io.millrace.client.OffsetReader;
-import io.millrace.client.Pieces;
 import io.millrace.client.RequestRetries;
+import io.millrace.client.TransactionalProducers;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.PartitionRange;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -47,9 +50,8 @@ final class TransactionCut {
             if (stable.equals(latest) || !hasTransactions(logs, partitions)) {
                 return new ReadEnds(stable);
             }
-            Map<TopicPartition, Long> ends = partitions.size() == 1
-                    ? latest
-                    : RequestRetries.call(Duration.ofMillis(search.timeoutMs()), () -> betweenCommits(logs, latest));
+            Map<TopicPartition, Long> ends =
+                    partitions.size() == 1 ? latest : awaitCut(logs, latest, Duration.ofMillis(search.timeoutMs()));
             Map<TopicPartition, RangeSet<Long>> undecided = new HashMap<>();
             ends.forEach((partition, end) -> undecided.put(
                     partition,
@@ -60,19 +62,29 @@ final class TransactionCut {
         }
     }
 
-    /** Only a marker gives a producer a coordinator epoch. */
     private static boolean hasTransactions(ClusterLogs logs, Collection<TopicPartition> partitions) {
         try {
-            return Pieces.of(partitions).stream()
-                    .map(piece -> RequestRetries.call(
-                            () -> await(logs.admin().describeProducers(piece).all())))
-                    .flatMap(states -> states.values().stream())
-                    .flatMap(state -> state.activeProducers().stream())
-                    .anyMatch(producer -> producer.coordinatorEpoch().isPresent()
-                            || producer.currentTransactionStartOffset().isPresent());
+            return !TransactionalProducers.in(logs.admin(), partitions).isEmpty();
         } catch (UnsupportedVersionException _) {
             // Kafka before 2.8 cannot tell.
             return true;
+        }
+    }
+
+    private static Map<TopicPartition, Long> awaitCut(
+            ClusterLogs logs, Map<TopicPartition, Long> latest, Duration limit) {
+        try {
+            return RequestRetries.call(limit, () -> betweenCommits(logs, latest));
+        } catch (TimeoutException e) {
+            if (e.getCause() instanceof OperationNotAttemptedException refusal) {
+                throw new CliException(
+                        ExitCode.UNREACHABLE,
+                        "The brokers found no moment between two commits, so the result could have a part of a transaction ("
+                                + refusal.getMessage()
+                                + "). Wait longer with --timeout SECONDS. To see the cluster's problems, run: millrace doctor",
+                        e);
+            }
+            throw e;
         }
     }
 
@@ -81,21 +93,23 @@ final class TransactionCut {
      * commits. Apache Kafka has no such request, and each partition then keeps its own moment.
      */
     private static Map<TopicPartition, Long> betweenCommits(ClusterLogs logs, Map<TopicPartition, Long> latest) {
-        List<String> topics =
-                latest.keySet().stream().map(TopicPartition::topic).distinct().toList();
+        Map<String, List<Integer>> numbers = latest.keySet().stream()
+                .sorted(Comparator.comparingInt(TopicPartition::partition))
+                .collect(Collectors.groupingBy(
+                        TopicPartition::topic, Collectors.mapping(TopicPartition::partition, Collectors.toList())));
         try {
             Map<String, List<Long>> byTopic = ClusterAdmin.operations(logs.admin())
-                    .find(FindReadEndsCall.TYPE, new FindReadEndsCall.Request(topics))
+                    .find(FindReadEndsCall.TYPE, new FindReadEndsCall.Request(numbers))
                     .map(FindReadEndsCall.Response::ends)
                     .orElse(Map.of());
             Map<TopicPartition, Long> cut = new HashMap<>(latest);
-            cut.replaceAll((partition, end) -> {
-                List<Long> ends = byTopic.getOrDefault(partition.topic(), List.of());
-                return partition.partition() < ends.size() ? ends.get(partition.partition()) : end;
-            });
+            numbers.forEach((topic, partitions) -> Streams.forEachPair(
+                    partitions.stream(),
+                    byTopic.getOrDefault(topic, List.of()).stream(),
+                    (partition, end) -> cut.put(new TopicPartition(topic, partition), end)));
             return cut;
         } catch (OperationNotAttemptedException e) {
-            throw new TimeoutException("the brokers found no moment between two commits: " + e.getMessage(), e);
+            throw new TimeoutException(e);
         }
     }
 

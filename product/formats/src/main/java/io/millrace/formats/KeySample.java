@@ -39,7 +39,7 @@ public record KeySample(int partitionCount, Set<Key> keys) {
     /** Returns the partitioner that explains all keys, and murmur2 in doubt. Keys may be from before the topic got more partitions. */
     public Optional<KeyPartitioner> partitioner() {
         Optional<KeyPartitioner> exact = first(each -> fits(each, partitionCount));
-        if (exact.isPresent() && Math.pow(partitionCount, keys.size()) >= ODDS_MIN) {
+        if (exact.isPresent() && isLarge()) {
             return exact;
         }
         Optional<KeyPartitioner> grown =
@@ -59,6 +59,15 @@ public record KeySample(int partitionCount, Set<Key> keys) {
                     ? ofSample
                     : likely;
         });
+    }
+
+    /** As {@link #partitioner}, but returns nothing if the keys are so few that they could fit by chance. */
+    public Optional<KeyPartitioner> provenPartitioner() {
+        return isLarge() ? partitioner() : Optional.empty();
+    }
+
+    private boolean isLarge() {
+        return Math.pow(partitionCount, keys.size()) >= ODDS_MIN;
     }
 
     private boolean fits(KeyPartitioner partitioner, int earlierCount) {

@@ -4,11 +4,14 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.CommandErrors;
 import io.millrace.formats.KeyPartitioner;
+import io.millrace.formats.KeySample;
 import io.millrace.sql.QueryException;
 import java.io.PrintWriter;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -38,6 +41,13 @@ final class PartitionOptions {
     private boolean isSampled;
     private boolean fitsNoPartitioner;
     private Function<byte[], KeyPartitioner> sampled = _ -> KeyPartitioner.MURMUR2;
+
+    private Supplier<Optional<KeyPartitioner>> ofOriginals = Optional::empty;
+
+    /** Lets a topic without keys take the partitioner of the originals, whose producers are likely to continue in the copy. */
+    void copyFrom(Supplier<Optional<KeyPartitioner>> originals) {
+        ofOriginals = originals;
+    }
 
     void check() {
         if (keepsPartitions && partitioner != null) {
@@ -96,7 +106,12 @@ final class PartitionOptions {
             return;
         }
         try {
-            var found = LatestKeys.read(client, partitions).partitionerByKey();
+            KeySample latest = LatestKeys.read(client, partitions);
+            if (latest.keys().isEmpty()) {
+                ofOriginals.get().ifPresent(original -> sampled = _ -> original);
+                return;
+            }
+            var found = latest.partitionerByKey();
             fitsNoPartitioner = found.isEmpty();
             sampled = found.orElse(sampled);
         } catch (TopicAuthorizationException _) {

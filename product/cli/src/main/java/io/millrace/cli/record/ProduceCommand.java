@@ -12,9 +12,11 @@ import io.millrace.cli.registry.RecordEncoding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -126,7 +128,11 @@ public final class ProduceCommand extends CliCommand {
                 key,
                 headers.stream().map(ProduceCommand::parseHeader).toList());
         RecordEncoding encoding = schemas.encoding(client);
-        var run = new ProduceRun(topic, preparation(), json, out(), err());
+        Optional<DumpFile> dump = Optional.ofNullable(file)
+                .filter(Files::isRegularFile)
+                .map(path -> new DumpFile(
+                        path, inputOptions, bytes -> inputOptions.open(bytes, defaults, encoding, MAX_RECORD_BYTES)));
+        var run = new ProduceRun(topic, preparation(dump), json, out(), err());
         try (var input = ProduceInput.open(file);
                 InputStream bytes = inputOptions.unpacked(input);
                 var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
@@ -158,10 +164,11 @@ public final class ProduceCommand extends CliCommand {
         return ExitCode.DONE;
     }
 
-    private RecordPreparation preparation() {
+    private RecordPreparation preparation(Optional<DumpFile> dump) {
         var timestamps = new OldTimestamps(client, topic, inputOptions.timeField != null);
         boolean hasPartitioner = placement.partitioner != null;
-        var copiedKeys = new CopiedKeys(client, topic);
+        var copiedKeys = new CopiedKeys(client, topic, dump.orElse(null));
+        placement.copyFrom(copiedKeys::originalPartitioner);
         var warned = new AtomicBoolean();
         var hasDeleted = new AtomicBoolean();
         return (parsed, isCopy, producer) -> {
@@ -174,7 +181,7 @@ public final class ProduceCommand extends CliCommand {
             // The topic may have another number of partitions than that of the original.
             boolean moves = isCopy && parsed.key() != null && !placement.keepsPartitions;
             if (moves && parsed.partition() != null) {
-                copiedKeys.check(parsed.key(), parsed.partition());
+                copiedKeys.check(parsed.key(), parsed.partition(), producer);
             }
             ProducerRecord<byte[], byte[]> next = moves
                     ? new ProducerRecord<>(

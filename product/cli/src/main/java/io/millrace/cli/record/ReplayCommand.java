@@ -139,6 +139,8 @@ public final class ReplayCommand extends ResultCommand {
             if (consumer.partitionsFor(target).isEmpty()) {
                 throw CliException.topicNotFound(target);
             }
+            placement.copyFrom(
+                    () -> LatestKeys.read(client, consumer.partitionsFor(topic)).provenPartitioner());
             signal.onSignal(consumer::wakeup);
             var run = new ReplayRun(
                     producer,

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
@@ -231,7 +232,31 @@ class ReaderCommandsTest {
 
         String export = " --format json --file " + file(cluster.run("consume grown --until-end --json"));
         assertThat(cluster.run(ExitCode.FAILED, "produce merged" + export)).contains("merged is compacted");
+        assertThat(lines("consume merged --key k --until-end")).containsExactly("old", "new");
         cluster.run("produce events" + export);
+    }
+
+    @Test
+    void givesAnEmptyTopicThePartitionerOfTheOriginals() throws IOException {
+        cluster.run("topic create python --partitions 3");
+        cluster.run("topic create expected replayed loaded --partitions 5");
+        Path keys = file(IntStream.range(0, 20).mapToObj(key -> key + ":v\n").collect(Collectors.joining()));
+        for (String topic : List.of("python", "expected")) {
+            cluster.run("produce " + topic + " --partitioner crc32 --key-separator : --file " + keys);
+        }
+        cluster.run("replay python --into replayed");
+        cluster.run("produce loaded --format json --file " + file(cluster.run("consume python --until-end --json")));
+
+        assertThat(List.of("replayed", "loaded"))
+                .allSatisfy(
+                        copy -> assertThat(partitionsByKey(copy)).hasSize(20).isEqualTo(partitionsByKey("expected")));
+    }
+
+    private Map<String, String> partitionsByKey(String topic) {
+        return Pattern.compile("\"partition\":(\\d+).*?\"key\":\"(\\d+)\"")
+                .matcher(cluster.run("consume " + topic + " --until-end --json"))
+                .results()
+                .collect(Collectors.toMap(found -> found.group(2), found -> found.group(1)));
     }
 
     @Test

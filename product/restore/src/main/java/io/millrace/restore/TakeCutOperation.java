@@ -62,7 +62,8 @@ public record TakeCutOperation(MetadataLog metadata, int brokerId, CutStepOperat
     public CompletableFuture<Cut> run(OperationContext context, Request request) {
         Set<String> ids = Set.copyOf(request.topicIds());
         Predicate<TopicImage> covered = topic -> ids.contains(topic.id().toString()) && !InternalTopics.contains(topic);
-        return CompletableFuture.completedFuture(take(image -> PointCoverage.partitions(image, covered)));
+        return CompletableFuture.completedFuture(
+                take(this::send, () -> PointCoverage.partitions(latest(), covered), request.keepsOffsets()));
     }
 
     /** Blocks. The function selects the partitions, with those of the coordinators. */
@@ -71,6 +72,13 @@ public record TakeCutOperation(MetadataLog metadata, int brokerId, CutStepOperat
     }
 
     static Cut take(PointSteps.Leaders leaders, Supplier<Map<TopicIdPartition, PartitionImage>> selection) {
+        return take(leaders, selection, false);
+    }
+
+    private static Cut take(
+            PointSteps.Leaders leaders,
+            Supplier<Map<TopicIdPartition, PartitionImage>> selection,
+            boolean keepsOffsets) {
         Map<TopicIdPartition, PartitionImage> partitions = selection.get();
         var steps = new PointSteps(
                 (broker, step) -> leaders.send(broker, step).thenApply(report -> report.about(partitions.keySet())),
@@ -85,7 +93,7 @@ public record TakeCutOperation(MetadataLog metadata, int brokerId, CutStepOperat
                     Set.of());
             PointReport report = steps.upload();
             steps.checkLeaders(selection.get());
-            return cut(report);
+            return cut(report, keepsOffsets);
         } catch (KafkaException e) {
             throw new OperationNotAttemptedException(String.valueOf(e.getMessage()));
         }
@@ -104,9 +112,10 @@ public record TakeCutOperation(MetadataLog metadata, int brokerId, CutStepOperat
         return receiver.find(CutStepOperation.TYPE, request).thenApply(Optional::orElseThrow);
     }
 
-    private static Cut cut(PointReport report) {
-        Map<TopicIdPartition, Long> ends =
-                report.partitions().stream().collect(Collectors.toMap(SavedPartition::id, SavedPartition::endOffset));
+    private static Cut cut(PointReport report, boolean keepsOffsets) {
+        Map<TopicIdPartition, Long> ends = report.partitions().stream()
+                .collect(Collectors.toMap(
+                        SavedPartition::id, saved -> keepsOffsets ? Long.MAX_VALUE : saved.endOffset()));
         Map<String, List<Long>> byTopic = report.partitions().stream()
                 .sorted(Comparator.comparingInt(saved -> saved.id().partition()))
                 .collect(Collectors.groupingBy(

@@ -9,8 +9,11 @@ import org.apache.kafka.common.TopicPartition;
 public final class TakeCutCall {
     public static final OperationType<Request, Cut> TYPE = OperationType.json("TakeCut", Request.class, Cut.class);
 
-    /** @param topicIds unknown ones are left out */
-    public record Request(List<String> topicIds) {}
+    /**
+     * @param topicIds unknown ones are left out
+     * @param keepsOffsets whether the offset of a group stays as it is if it lies behind its partition's end. Otherwise it is that end
+     */
+    public record Request(List<String> topicIds, boolean keepsOffsets) {}
 
     /** @param ends the high watermarks, by topic and partition */
     public record Cut(Map<String, List<Long>> ends, List<Group> groups) {}

@@ -19,7 +19,7 @@ record BrokerCut(ClusterLogs cluster) implements CommitCut {
     @Override
     public ClusterSnapshot take(ClusterSnapshot earlier) {
         var request = new TakeCutCall.Request(
-                earlier.topicIds().values().stream().map(Uuid::toString).toList());
+                earlier.topicIds().values().stream().map(Uuid::toString).toList(), false);
         TakeCutCall.Cut cut = cluster.admin().call(TakeCutCall.TYPE, request);
         List<PartitionRange> ranges = earlier.ranges().stream()
                 .map(range -> range.until(end(cut, range.partition())))

@@ -182,7 +182,8 @@ final class StandbyCreateCommand extends StandbySubcommand {
     }
 
     private void requireDirection(Primary own, Primary other) {
-        if (other.standbyOf().equals(own.clusterId())) {
+        // During a planned switch each names the other, and this command cancels the switch.
+        if (other.standbyOf().equals(own.clusterId()) && !own.standbyOf().equals(other.clusterId())) {
             throw CliException.failed(from
                     + " is the standby of this cluster. To exchange the roles, run 'millrace standby promote' there.");
         }

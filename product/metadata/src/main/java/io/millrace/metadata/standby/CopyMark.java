@@ -21,7 +21,7 @@ public record CopyMark(Role role, String sourceId, int sourceEpoch, Rewind rewin
         HELD,
         COPY,
 
-        /** A copy that is about to be promoted. */
+        /** A copy that gets no records: it is about to be promoted, or has just been rewound. */
         STOPPED
     }
 

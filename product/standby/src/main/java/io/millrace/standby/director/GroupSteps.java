@@ -64,7 +64,9 @@ final class GroupSteps {
     ClusterCut takeCut(Step.Side side, List<String> topicIds) {
         TakeCutCall.Cut cut;
         try {
-            cut = clusters.of(side).admin().call(TakeCutCall.TYPE, new TakeCutCall.Request(topicIds));
+            cut = clusters.of(side)
+                    .admin()
+                    .call(TakeCutCall.TYPE, new TakeCutCall.Request(topicIds, side == Step.Side.OWN));
         } catch (OperationNotAttemptedException e) {
             throw new MigrationException(
                     (side == Step.Side.OTHER

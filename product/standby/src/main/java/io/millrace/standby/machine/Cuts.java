@@ -132,8 +132,10 @@ final class Cuts {
     private Step saveIfReached(Taken taken, Primary primary, Function<Optional<Map<TopicPartition, Long>>, Step> then) {
         Map<TopicPartition, Long> ends = new HashMap<>();
         List<TopicPartition> leftOut = new ArrayList<>();
+        Set<String> covered = topics.covered(primary).keySet();
         boolean isReached = true;
-        for (var each : new TreeMap<>(Maps.filterKeys(taken.cut().ends(), name -> isSameTopic(taken, primary, name)))
+        for (var each : new TreeMap<>(Maps.filterKeys(
+                        taken.cut().ends(), name -> covered.contains(name) && isSameTopic(taken, primary, name)))
                 .entrySet()) {
             boolean isCopy = CopyQueries.isCopyOf(at.image(), each.getKey(), primary);
             for (TopicPartition partition :

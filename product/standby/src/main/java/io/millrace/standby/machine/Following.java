@@ -53,6 +53,9 @@ final class Following {
         if (at.link.phase() == StandbyLink.Phase.STOPPED) {
             return planned.handOver();
         }
+        if (at.link.phase() == StandbyLink.Phase.FOLLOWING) {
+            planned.forget();
+        }
         boolean withMetadata = at.now.steadyMs() >= metadataDueMs;
         return cuts.measureOwn(() ->
                 renewIfDue(() -> PeerContact.describe(at, withMetadata, primary -> checkRole(primary, withMetadata))));
@@ -69,7 +72,6 @@ final class Following {
 
     private Step checkRole(Primary primary, boolean withMetadata) {
         if (at.link.phase() == StandbyLink.Phase.FOLLOWING) {
-            planned.forget();
             if (at.hasEpochs(primary)
                     && (PeerContact.is(primary, PairRole.Kind.YIELDING)
                             || PeerContact.is(primary, PairRole.Kind.DETACHED))) {

@@ -22,7 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 
@@ -214,10 +213,7 @@ public final class PairRules {
                 image,
                 link.primaryId(),
                 Optional.of(next),
-                Stream.concat(
-                                hold(image, next, topicIds, wasPrimary).stream(),
-                                remark(image, Role.STOPPED, Role.COPY).stream())
-                        .toList(),
+                hold(image, next, topicIds, wasPrimary),
                 new PairRole(epoch, own.kind() == Kind.STANDBY ? Kind.STANDBY : Kind.DEPOSED, Optional.empty())));
     }
 
@@ -240,7 +236,7 @@ public final class PairRules {
                                 image,
                                 link.primaryId(),
                                 Optional.of(stored.in(Phase.FOLLOWING)),
-                                remark(image, Role.STOPPED, Role.COPY),
+                                List.of(),
                                 new PairRole(epoch, own.kind(), Optional.empty()));
             }
         };

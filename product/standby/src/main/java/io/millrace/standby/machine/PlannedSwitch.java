@@ -5,7 +5,6 @@ import io.millrace.api.standby.CreateStandbyCall;
 import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.api.standby.DescribePrimaryCall.Primary;
 import io.millrace.api.standby.ProbeClusterCall;
-import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.RoleEpoch;
 import io.millrace.metadata.standby.StandbyLink;
@@ -161,11 +160,7 @@ final class PlannedSwitch {
         return enter(StandbyLink.Phase.FOLLOWING);
     }
 
-    /** A switch of version 1.2 has also stopped the topics. */
     private Step enter(StandbyLink.Phase phase) {
-        return at.become(
-                Optional.of(at.link.in(phase)),
-                PairRules.remark(at.image(), CopyMark.Role.STOPPED, CopyMark.Role.COPY),
-                at.role);
+        return at.become(Optional.of(at.link.in(phase)), List.of(), at.role);
     }
 }

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
@@ -29,21 +28,12 @@ final class Promotion {
     /** A producer of this cluster may have a transaction from the time when this was the primary, so all are fenced first. */
     static Step release(Situation at) {
         List<TopicImage> copies = CopyQueries.marked(at.image(), CopyMark::isCopy);
-        List<TopicPartition> partitions = CopyQueries.partitions(copies);
+        boolean isForced = at.link.phase() == StandbyLink.Phase.FORCED;
         return Transactions.fenceOwn(
                 at,
-                () -> at.offsets(Step.Side.OWN, Step.Bound.END, partitions, ends -> {
-                    Optional<TopicPartition> offline = partitions.stream()
-                            .filter(partition -> !ends.containsKey(partition))
-                            .findFirst();
-                    if (offline.isPresent()) {
-                        return Step.End.blocked("The partition " + offline.get()
-                                + " of this cluster is not available. See 'millrace doctor'.");
-                    }
-                    return at.link.phase() == StandbyLink.Phase.FORCED
-                            ? truncate(at, copies, ends)
-                            : open(at, copies, ends);
-                }));
+                () -> at.ownEnds(
+                        CopyQueries.partitions(copies),
+                        ends -> isForced ? truncate(at, copies, ends) : open(at, copies, ends)));
     }
 
     /** Other partitions may lack records of a transaction that commits after the saved cut. Each loses its records from the first such commit on. */
@@ -61,29 +51,19 @@ final class Promotion {
                         end,
                         false));
             }
-            return new Step.FindCommits(afterCut, commits -> rewindGroups(at, copies, ends, commits));
+            return new Step.FindCommits(afterCut, commits -> rewindGroups(at, copies, commits));
         });
     }
 
-    /** Records in the bucket stay. The operator has allowed that, if they lie beyond a commit. */
-    private static Step rewindGroups(
-            Situation at, List<TopicImage> copies, Map<TopicPartition, Long> ends, Map<TopicPartition, Long> commits) {
+    /** Records in the bucket stay. The operator has allowed that, if they lie beyond a commit. A group can also be ahead of a log that was rewound earlier. */
+    private static Step rewindGroups(Situation at, List<TopicImage> copies, Map<TopicPartition, Long> commits) {
         Map<TopicPartition, Long> kept = new HashMap<>(commits);
         for (TopicImage topic : copies) {
             for (TopicPartition partition : CopyQueries.partitions(topic)) {
                 kept.merge(partition, CopyQueries.uploaded(at.image(), topic, partition.partition()), Math::max);
             }
         }
-        List<TopicImage> truncated = copies.stream()
-                .filter(topic -> CopyQueries.partitions(topic).stream()
-                        .anyMatch(partition -> !Objects.equals(kept.get(partition), ends.get(partition))))
-                .toList();
-        return GroupFollowing.readOwn(
-                truncated,
-                groups -> GroupRewind.run(
-                        groups,
-                        kept,
-                        obstacle -> obstacle.<Step>map(Step.End::blocked).orElseGet(() -> open(at, copies, kept))));
+        return GroupRewind.run(copies, kept, () -> open(at, copies, kept));
     }
 
     private static Step open(Situation at, List<TopicImage> copies, Map<TopicPartition, Long> kept) {

@@ -88,6 +88,20 @@ final class Situation {
         return partitions.isEmpty() ? then.apply(Map.of()) : new Step.ReadOffsets(side, bound, partitions, then);
     }
 
+    /** Reads the ends of this cluster's partitions, and ends the round unless all are available. */
+    Step ownEnds(List<TopicPartition> partitions, Function<Map<TopicPartition, Long>, Step> then) {
+        return offsets(
+                Step.Side.OWN,
+                Step.Bound.END,
+                partitions,
+                ends -> partitions.stream()
+                        .filter(partition -> !ends.containsKey(partition))
+                        .findFirst()
+                        .<Step>map(offline -> Step.End.blocked("The partition " + offline
+                                + " of this cluster is not available. See 'millrace doctor'."))
+                        .orElseGet(() -> then.apply(ends)));
+    }
+
     Step submit(List<? extends MetadataCommand> commands, Supplier<Step> then) {
         return commands.isEmpty() ? then.get() : new Step.Submit(List.copyOf(commands), then);
     }

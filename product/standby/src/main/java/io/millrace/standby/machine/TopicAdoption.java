@@ -7,7 +7,6 @@ import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.standby.CopyMark;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +25,19 @@ record TopicAdoption(Situation at, Primary primary, Predicate<String> isSelected
     private record Decided(TopicImage topic, TopicStep step, boolean isUsed) {}
 
     Step run(Supplier<Step> then) {
-        return decide(false, then);
+        return decide(false, () -> resume(then));
+    }
+
+    /**
+     * A rewound topic stays stopped until no group is ahead of it, because its former consumers can commit offsets up to the truncation. An
+     * abandoned promotion also leaves stopped topics.
+     */
+    private Step resume(Supplier<Step> then) {
+        List<TopicImage> stopped = CopyQueries.marked(at.image(), mark -> mark.role() == CopyMark.Role.STOPPED);
+        List<TopicPartition> partitions = CopyQueries.partitions(stopped);
+        Supplier<Step> copy =
+                () -> at.mark(PairRules.remark(at.image(), CopyMark.Role.STOPPED, CopyMark.Role.COPY), then);
+        return at.ownEnds(partitions, ends -> GroupRewind.run(stopped, ends, copy));
     }
 
     private Step decide(boolean isFenced, Supplier<Step> then) {
@@ -88,15 +99,12 @@ record TopicAdoption(Situation at, Primary primary, Predicate<String> isSelected
     private Step adopt(List<Decided> decided, Supplier<Step> then) {
         List<TopicImage> used = usedCopies(decided);
         List<MetadataCommand.MarkChange> marks = new ArrayList<>();
-        Map<TopicPartition, Long> limits = new HashMap<>();
         List<TopicImage> incomplete = new ArrayList<>();
         for (Decided each : decided) {
             CopyMark present = StandbyMarks.of(at.image(), each.topic().name());
             if (each.step() instanceof TopicStep.Copy(CopyMark mark, boolean isIncomplete)) {
-                marks.add(new MetadataCommand.MarkChange(each.topic().id(), present, mark));
-                CopyQueries.partitions(each.topic())
-                        .forEach(partition ->
-                                limits.put(partition, mark.rewind().offsets().get(partition.partition())));
+                marks.add(new MetadataCommand.MarkChange(
+                        each.topic().id(), present, each.isUsed() ? mark.as(CopyMark.Role.STOPPED) : mark));
                 if (isIncomplete) {
                     incomplete.add(each.topic());
                 }
@@ -107,18 +115,10 @@ record TopicAdoption(Situation at, Primary primary, Predicate<String> isSelected
                 }
             }
         }
-        return GroupFollowing.readOwn(
-                used,
-                groups -> GroupFollowing.claim(
-                        at,
-                        groups,
-                        () -> GroupRewind.run(
-                                groups,
-                                limits,
-                                obstacle -> obstacle.<Step>map(Step.End::blocked)
-                                        .orElseGet(() -> Transactions.findTopics(
-                                                Step.Side.OWN,
-                                                CopyQueries.partitions(incomplete),
-                                                names -> at.markIncomplete(names, () -> at.mark(marks, then)))))));
+        Supplier<Step> rewind = () -> Transactions.findTopics(
+                Step.Side.OWN,
+                CopyQueries.partitions(incomplete),
+                names -> at.markIncomplete(names, () -> at.mark(marks, then)));
+        return GroupFollowing.readOwn(used, groups -> GroupFollowing.claim(at, groups, rewind));
     }
 }

@@ -7,7 +7,6 @@ import io.millrace.broker.operation.Permission;
 import io.millrace.broker.operation.Place;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.OperationType.Empty;
-import io.millrace.security.acl.ClientAccess;
 import io.millrace.standby.machine.StatusReport;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -51,8 +50,7 @@ public record DescribeStandbyOperation(Supplier<StandbyStatus> local) implements
 
     /** Refusals name topics and groups, so only those who could promote the cluster see them, and the problems of the other cluster. */
     private static StandbyStatus visible(OperationContext context, StandbyStatus status) {
-        ClientAccess access = context.access();
-        boolean mayPromote = access.allows(AclOperation.ALTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+        boolean mayPromote = context.access().allows(AclOperation.ALTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
         StandbyStatus.Peer peer = status.peer();
         return new StandbyStatus(
                 status.state(),
@@ -62,10 +60,11 @@ public record DescribeStandbyOperation(Supplier<StandbyStatus> local) implements
                 status.lagMs(),
                 status.problem(),
                 status.topics().stream()
-                        .filter(topic -> access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name()))
+                        .filter(topic ->
+                                context.access().allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name()))
                         .toList(),
                 status.groupsBehind().stream()
-                        .filter(group -> access.allows(AclOperation.DESCRIBE, ResourceType.GROUP, group))
+                        .filter(group -> context.access().allows(AclOperation.DESCRIBE, ResourceType.GROUP, group))
                         .toList(),
                 mayPromote ? status.refusals() : List.of(),
                 mayPromote ? peer : new StandbyStatus.Peer(peer.state(), peer.address(), ""));

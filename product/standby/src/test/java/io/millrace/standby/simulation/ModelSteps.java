@@ -322,6 +322,7 @@ final class ModelSteps {
     }
 
     private Map<String, String> copy(List<TopicDefinition> topics) {
+        Map<String, String> refused = new HashMap<>();
         for (TopicDefinition topic : topics) {
             int partitions = own.image()
                     .topic(topic.name())
@@ -331,13 +332,15 @@ final class ModelSteps {
                 own.createTopic(topic.name(), topic.partitions(), topic.own());
             } else if (partitions < topic.partitions()) {
                 own.addPartitions(topic.name(), topic.partitions());
+            } else if (partitions > topic.partitions()) {
+                refused.put(topic.name(), "It has more partitions here.");
             }
             if (!topic.own().entrySet().stream()
                     .allMatch(each -> own.hasSetting(topic.name(), each.getKey(), each.getValue()))) {
                 own.configure(topic.name(), topic.own());
             }
         }
-        return Map.of();
+        return refused;
     }
 
     /** All queues have the same dead-letter topic. */

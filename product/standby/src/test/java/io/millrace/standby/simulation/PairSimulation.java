@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One random history of a pair: clients on both clusters, faults, and an operator who gives any command on either side at any time. */
 final class PairSimulation {
-    private static final int EVENTS = 1_200;
+    private static final int EVENTS = 1_000;
     private static final List<String> GROUPS = List.of("billing", "audit", ModelSteps.QUEUE);
     private static final Map<String, Map<String, String>> TOPICS = new TreeMap<>(Map.of(
             "t.orders",

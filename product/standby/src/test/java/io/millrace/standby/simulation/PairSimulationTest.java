@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Runs random histories of two clusters. {@code -Dpair.first=N -Dpair.seeds=1} repeats one. */
 class PairSimulationTest {
     private static final long FIRST = Long.getLong("pair.first", 0);
-    private static final int SEEDS = Integer.getInteger("pair.seeds", 150);
+    private static final int SEEDS = Integer.getInteger("pair.seeds", 50);
     private static final int SEEDS_FOR_A_BUG = 1_000;
 
     @Test

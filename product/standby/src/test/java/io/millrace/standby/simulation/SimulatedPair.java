@@ -86,7 +86,8 @@ final class SimulatedPair {
 
     /** Runs {@code standby create}, and throws the refusal of the command or of the broker. */
     void create(ModelCluster standby, List<String> included, long keepMs, boolean rewinds) {
-        if (!reaches(standby) || standby.other().link().isPresent()) {
+        if (!reaches(standby)
+                || (standby.other().link().isPresent() && standby.link().isEmpty())) {
             throw new PolicyViolationException("The other cluster does not answer, or is the standby of this one.");
         }
         String key = CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG;

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -73,7 +74,20 @@ final class Cuts {
 
     /** @param then gets the ends of the cut that this round has saved, if any */
     Step advance(Primary primary, Function<Optional<Map<TopicPartition, Long>>, Step> then) {
+        pending = pending.filter(taken -> canBeReached(taken, primary));
         return pending.map(taken -> saveIfReached(taken, primary, then)).orElseGet(() -> take(primary, then));
+    }
+
+    /** A primary that has lost records or partitions since the cut will never send them. */
+    private boolean canBeReached(Taken taken, Primary primary) {
+        return taken.cut().ends().entrySet().stream()
+                .filter(each -> isSameTopic(taken, primary, each.getKey()))
+                .allMatch(each -> each.getValue().size()
+                                <= Objects.requireNonNull(primary.topics().get(each.getKey()))
+                                        .partitions()
+                        && CopyQueries.partitions(each.getKey(), each.getValue().size()).stream()
+                                .allMatch(partition -> at.found.primaryEnds.getOrDefault(partition, Long.MAX_VALUE)
+                                        >= each.getValue().get(partition.partition())));
     }
 
     /** The cut also has the topics that this cluster has yet to create, so new topics delay it, but do not make it useless. */

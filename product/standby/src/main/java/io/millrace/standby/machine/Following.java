@@ -56,6 +56,9 @@ final class Following {
         if (at.link.phase() == StandbyLink.Phase.FOLLOWING) {
             planned.forget();
         }
+        if (at.progress().count() == 0) {
+            refresh(); // an operator has created the link again, perhaps to accept a primary from older disks
+        }
         boolean withMetadata = at.now.steadyMs() >= metadataDueMs;
         return cuts.measureOwn(() ->
                 renewIfDue(() -> PeerContact.describe(at, withMetadata, primary -> checkRole(primary, withMetadata))));

@@ -160,12 +160,28 @@ final class PairSimulation {
                 pair.isLinkCut = true;
             }
             case 2 -> olderDisks.put(cluster, cluster.disk.copy());
+            case 3 -> loseLastSetting(cluster);
             default ->
                 Optional.ofNullable(olderDisks.putIfAbsent(cluster, cluster.disk.copy()))
                         .ifPresent(older -> {
                             pair.trace(() -> cluster + " starts from older disks");
                             pair.startFromOlderDisks(cluster, older);
                         });
+        }
+    }
+
+    /** The older disks of a primary have all its records, so the copy of records goes on. */
+    private void loseLastSetting(ModelCluster cluster) {
+        if (cluster.link().isEmpty() && pair.reaches(cluster) && !cluster.disk.logs.isEmpty()) {
+            pair.trace(() -> cluster + " starts from disks that lack its last setting");
+            ModelDisk older = cluster.disk.copy();
+            cluster.configure(
+                    cluster.disk.logs.firstKey().topic(),
+                    Map.of(TopicConfig.SEGMENT_MS_CONFIG, Long.toString(pair.nowMs)));
+            pair.nowMs += 5_000;
+            cluster.other().director.finishRound();
+            cluster.other().director.finishRound();
+            pair.startFromOlderDisks(cluster, older);
         }
     }
 

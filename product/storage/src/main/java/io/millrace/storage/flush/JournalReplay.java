@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -88,9 +89,11 @@ public final class JournalReplay {
     /** Writes all entries back. */
     public void run() throws IOException {
         Map<TopicIdPartition, Integer> discards = new HashMap<>();
+        var entryBytes = new IntSummaryStatistics();
         var reader = new JournalReader(disk);
         for (FoundFile file : files) {
             long invalidBytes = reader.read(file.path(), entry -> {
+                entryBytes.accept(entry.bytes().remaining());
                 if (entry.isDiscard()) {
                     discards.merge(entry.partition(), 1, Integer::sum);
                 }
@@ -102,7 +105,7 @@ public final class JournalReplay {
                         file.path());
             }
         }
-        try (var segments = new SegmentRestore(volume, logs)) {
+        try (var segments = new SegmentRestore(volume, logs, entryBytes)) {
             JournalReader.Sink restore = entry -> {
                 if (entry.isDiscard()) {
                     discards.computeIfPresent(entry.partition(), (_, left) -> left == 1 ? null : left - 1);

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +51,20 @@ class ManyLogsTest {
                 .as("the run includes the flushes of all segments")
                 .hasSize(count);
         assertNothingIsLostWithThePower();
+    }
+
+    @Test
+    void readsEachSegmentOnceForManyEntriesAfterACrash() throws IOException {
+        start(8, 1L << 30, 2);
+        send(200);
+        var reads = new AtomicInteger();
+        var killed = sim.disk().afterKill();
+        killed.add(SimFault.failing(
+                Set.of(SimOp.READ), file -> isSegment(file) && reads.incrementAndGet() < 0, 1)); // only counts
+
+        sim.startOn(killed);
+
+        assertThat(reads.get()).isBetween(1, 40);
     }
 
     @Test

@@ -4,11 +4,14 @@ import io.millrace.protocol.LeaderClient;
 import io.millrace.protocol.wire.EncodedProduce;
 import io.millrace.protocol.wire.WireConnection;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -19,6 +22,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  */
 final class ActivePartitions {
     private static final String NAME = "Lasting load";
+    private static final String CRASH = "Start after a crash";
     private static final int RECORDS_PER_REQUEST = 20;
     private static final int RECORD_BYTES = 1_000;
 
@@ -39,6 +43,11 @@ final class ActivePartitions {
         if (Options.selects("loads", NAME)) {
             for (int partitions : sizes) {
                 measure(partitions);
+            }
+        }
+        if (Options.selects("loads", CRASH)) {
+            for (int partitions : sizes) {
+                measureCrash(partitions);
             }
         }
         return results;
@@ -68,6 +77,26 @@ final class ActivePartitions {
             add(NAME, column, process.diskCounts().since(before));
             process.stop(0);
             add(NAME + " and stop", column, process.diskCounts().since(before));
+        }
+    }
+
+    /** Kills the broker at the end of the same load, when its journal is longest. The segments stay in the page cache. */
+    private void measureCrash(int partitions) throws Exception {
+        String column = column(partitions);
+        try (var broker = new MeasuredCluster(BrokerProgram.millrace(false), Options.number("port"), 1)) {
+            broker.start();
+            send(broker, broker.createTopic(partitions, Map.of()), requests);
+            try (Stream<Path> files = Files.find(
+                    broker.processes().directory(),
+                    4,
+                    (file, _) -> file.toString().endsWith(".journal"))) {
+                results.add(
+                        CRASH + ": journal, MB",
+                        column,
+                        files.mapToLong(file -> file.toFile().length()).sum() / 1e6);
+            }
+            results.add(CRASH + ": s", column, broker.crashAndStart());
+            results.add(CRASH + ": CPU-s", column, broker.processes().cpuSeconds());
         }
     }
 

@@ -77,6 +77,15 @@ public final class MeasuredCluster implements AutoCloseable {
         return (System.nanoTime() - start) / 1e6;
     }
 
+    /** Kills the first broker, and starts it again. Returns the seconds from that start until it answers. */
+    double crashAndStart() throws Exception {
+        processes.kill(0);
+        long start = System.nanoTime();
+        processes.restart(0);
+        awaitBrokers(port, processes.count());
+        return (System.nanoTime() - start) / 1e9;
+    }
+
     /** Sets words that precede the command of each broker that starts later, by its id. */
     public void prefixCommands(IntFunction<List<String>> prefix) {
         commandPrefix = prefix;

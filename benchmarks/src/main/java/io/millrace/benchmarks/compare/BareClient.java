@@ -39,7 +39,7 @@ final class BareClient {
     }
 
     private static void produce(Map<String, Object> config, String topic, int records, byte[] value) {
-        config.put(ProducerConfig.BATCH_SIZE_CONFIG, 64 << 10);
+        config.put(ProducerConfig.BATCH_SIZE_CONFIG, 256 << 10);
         config.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 2 << 20); // about the backlog of the command
         try (var producer = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
             for (int i = 0; i < records; i++) {

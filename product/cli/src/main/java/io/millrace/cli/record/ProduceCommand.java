@@ -62,6 +62,10 @@ public final class ProduceCommand extends CliCommand {
     /** Far above a usual message.max.bytes. The broker itself rejects records that are too large for it. */
     private static final int MAX_RECORD_BYTES = 64 << 20;
 
+    static final int BATCH_BYTES = 64 << 10;
+    private static final int LARGE_BATCH_BYTES = 256 << 10;
+    private static final long LARGE_FILE_BYTES = 16 << 20;
+
     @Mixin
     ClientOptions client = new ClientOptions();
 
@@ -136,7 +140,8 @@ public final class ProduceCommand extends CliCommand {
         try (var input = ProduceInput.open(file);
                 InputStream bytes = inputOptions.unpacked(input);
                 var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
-                var producer = new KafkaProducer<byte[], byte[]>(producerConfig(client, acks, compression))) {
+                var producer = new KafkaProducer<byte[], byte[]>(producerConfig(
+                        client, acks, compression, batchBytes(input.sizeBytes(), inputOptions.hasKeys())))) {
             InputOptions.Source source = inputOptions.open(bytes, defaults, encoding, MAX_RECORD_BYTES);
             if (!input.isFile()) {
                 Terminal.hint((inputOptions.format() == InputOptions.Format.raw
@@ -197,7 +202,15 @@ public final class ProduceCommand extends CliCommand {
         };
     }
 
-    static Map<String, Object> producerConfig(ClientOptions client, String acks, String compression) {
+    /**
+     * Records without keys fill one batch after the other, so each request has only one, and larger batches save requests. A small input
+     * would then miss partitions. Records with keys need a buffer of the batch size for each partition, however few they are.
+     */
+    static int batchBytes(long inputBytes, boolean hasKeys) {
+        return inputBytes > LARGE_FILE_BYTES && !hasKeys ? LARGE_BATCH_BYTES : BATCH_BYTES;
+    }
+
+    static Map<String, Object> producerConfig(ClientOptions client, String acks, String compression, int batchBytes) {
         Map<String, Object> config = client.connect();
         config.put(ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
         config.put(ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
@@ -205,7 +218,7 @@ public final class ProduceCommand extends CliCommand {
         config.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, compression);
         config.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, MAX_RECORD_BYTES);
         config.put(ProducerConfig.BUFFER_MEMORY_CONFIG, MAX_RECORD_BYTES + (1L << 20));
-        config.put(ProducerConfig.BATCH_SIZE_CONFIG, 64 << 10);
+        config.put(ProducerConfig.BATCH_SIZE_CONFIG, batchBytes);
         config.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, client.timeoutMs());
         config.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, client.timeoutMs() + 1000);
         return client.withUserProperties(config);

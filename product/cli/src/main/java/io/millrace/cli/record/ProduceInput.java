@@ -47,6 +47,11 @@ final class ProduceInput extends InputStream {
         return isFile;
     }
 
+    /** 0 if it is unknown. */
+    long sizeBytes() {
+        return sizeBytes;
+    }
+
     String progress() {
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         String rate = Amounts.byteRate(readBytes / seconds);

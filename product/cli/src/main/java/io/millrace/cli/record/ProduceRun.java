@@ -20,7 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the items of the input as records, and counts the acknowledged ones. The command's thread sends, the producer's thread reports acknowledgements, and the
- * JVM's shutdown thread may interrupt. The counters are guarded by this object's lock.
+ * JVM's shutdown thread may interrupt. An acknowledgement does not take this object's lock, because the two threads would compete for it at each record.
  */
 final class ProduceRun {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
@@ -54,25 +55,45 @@ final class ProduceRun {
     private final ProgressLine progress;
     private final long startNanos = System.nanoTime();
 
-    /** By partition. */
-    private final Map<Integer, OffsetRange> acknowledged = new TreeMap<>();
+    private final AcknowledgedRecords acknowledged = new AcknowledgedRecords();
+    private final AtomicLong answeredWeight = new AtomicLong();
 
-    private long records;
-    private long bytes;
-    private long backlogBytes;
+    /** For the command's thread, as is the next field. */
+    private long sentWeight;
+
+    /** The backlog cannot be full before so much is sent. */
+    private long sentWeightMax = BACKLOG_BYTES_MAX;
 
     private volatile @Nullable CliException failure;
     private volatile boolean interrupted;
     private boolean summaryPrinted;
-    /** The place of the record that the producer has not accepted yet. */
-    private @Nullable InputPlace blocked;
+    /** The record that the producer has not accepted yet. Guarded by this object's lock. */
+    private @Nullable SentRecord blocked;
 
     private volatile @Nullable Thread sender;
 
-    /** Offsets that were acknowledged in one partition. They are -1 with acks=0. */
-    private record OffsetRange(long first, long last) {
-        OffsetRange merge(OffsetRange other) {
-            return new OffsetRange(Math.min(first, other.first), Math.max(last, other.last));
+    /** Receives the answer to one record. */
+    private final class SentRecord implements Callback {
+        private final InputPlace place;
+        private final int size;
+        private final int weight;
+        private volatile boolean isAnswered;
+
+        SentRecord(ProducerRecord<byte[], byte[]> next, InputPlace place) {
+            this.place = place;
+            this.size = size(next.key()) + size(next.value());
+            this.weight = size + size(next.headers()) + RECORD_OVERHEAD_BYTES;
+        }
+
+        @Override
+        public void onCompletion(@Nullable RecordMetadata metadata, @Nullable Exception error) {
+            answeredWeight.addAndGet(weight);
+            if (error == null && metadata != null) {
+                acknowledged.add(metadata, size);
+            } else {
+                failAt(this, error == null ? new IllegalStateException("no metadata") : error);
+            }
+            isAnswered = true;
         }
     }
 
@@ -111,14 +132,14 @@ final class ProduceRun {
     void interrupt(Producer<byte[], byte[]> producer) {
         synchronized (this) {
             interrupted = true;
-            if (blocked != null && sender != null) {
+            if (blocked != null && !blocked.isAnswered && sender != null) {
                 sender.interrupt();
             }
         }
         producer.close(CLOSE_TIMEOUT);
         synchronized (this) {
-            if (blocked != null) {
-                fail(stoppedBeforeResponse(blocked));
+            if (blocked != null && !blocked.isAnswered) {
+                fail(stoppedBeforeResponse(blocked.place));
             }
         }
     }
@@ -177,12 +198,11 @@ final class ProduceRun {
     /** Waits for the earlier records. If the broker rejects one of them, that is the first failure. */
     private void failAtInput(Producer<byte[], byte[]> producer, String message, Exception cause) {
         flush(producer);
-        synchronized (this) {
-            String before = records > 1
-                    ? String.format(Locale.ROOT, "The %,d records before it were", records)
-                    : records == 1 ? "The record before it was" : "Nothing was";
-            fail(CliException.usage(message + ". " + before + " sent.", cause));
-        }
+        long records = acknowledged.totals().records();
+        String before = records > 1
+                ? String.format(Locale.ROOT, "The %,d records before it were", records)
+                : records == 1 ? "The record before it was" : "Nothing was";
+        fail(CliException.usage(message + ". " + before + " sent.", cause));
     }
 
     private void flush(Producer<byte[], byte[]> producer) {
@@ -193,51 +213,33 @@ final class ProduceRun {
 
     private void send(
             Producer<byte[], byte[]> producer, ProducerRecord<byte[], byte[]> next, boolean isCopy, InputPlace place) {
-        int size = size(next.key()) + size(next.value());
-        int weight = size + size(next.headers()) + RECORD_OVERHEAD_BYTES;
-        startSend(place, weight);
+        var sent = new SentRecord(next, place);
+        setBlocked(sent);
         try {
-            var _ = producer.send(
-                    preparation.prepare(next, isCopy, producer),
-                    (metadata, error) -> complete(metadata, error, place, size, weight));
+            var _ = producer.send(preparation.prepare(next, isCopy, producer), sent);
         } catch (RuntimeException e) {
             fail(interrupted ? stoppedBeforeResponse(place) : explain(e, place));
             var _ = Thread.interrupted(); // clears the interrupt, which was meant for this call only
         }
-        if (endSend() > BACKLOG_BYTES_MAX) {
-            flush(producer);
-        }
-    }
-
-    private synchronized void startSend(InputPlace place, int weight) {
-        blocked = place;
-        backlogBytes += weight;
-    }
-
-    /** Returns the bytes of the backlog. */
-    private synchronized long endSend() {
-        blocked = null;
-        return backlogBytes;
-    }
-
-    private synchronized void complete(
-            @Nullable RecordMetadata metadata, @Nullable Exception error, InputPlace place, int size, int weight) {
-        backlogBytes -= weight;
-        boolean wasAccepted = !place.equals(blocked);
-        if (!wasAccepted) {
-            blocked = null;
-        }
-        if (error != null || metadata == null) {
-            Exception cause = error == null ? new IllegalStateException("no metadata") : error;
-            if (failure == null) {
-                failure = wasAccepted && !isRefusal(cause) ? unacknowledged(cause, place) : explain(cause, place);
+        setBlocked(null);
+        sentWeight += sent.weight;
+        if (sentWeight > sentWeightMax) {
+            sentWeightMax = answeredWeight.get() + BACKLOG_BYTES_MAX;
+            if (sentWeight > sentWeightMax) {
+                flush(producer);
             }
-            return;
         }
-        records++;
-        bytes += size;
-        acknowledged.merge(
-                metadata.partition(), new OffsetRange(metadata.offset(), metadata.offset()), OffsetRange::merge);
+    }
+
+    private synchronized void setBlocked(@Nullable SentRecord sent) {
+        blocked = sent;
+    }
+
+    private synchronized void failAt(SentRecord sent, Exception cause) {
+        boolean wasAccepted = !sent.equals(blocked);
+        if (failure == null) {
+            failure = wasAccepted && !isRefusal(cause) ? unacknowledged(cause, sent.place) : explain(cause, sent.place);
+        }
     }
 
     private synchronized void fail(CliException cause) {
@@ -284,30 +286,34 @@ final class ProduceRun {
 
     private String summary() {
         double seconds = (System.nanoTime() - startNanos) / 1e9;
+        AcknowledgedRecords.Totals totals = acknowledged.totals();
         return String.format(
                 Locale.ROOT,
                 "%,d record%s (%,d bytes) written to %d partition%s of %s in %.1f s%s",
-                records,
-                records == 1 ? "" : "s",
-                bytes,
-                acknowledged.size(),
-                acknowledged.size() == 1 ? "" : "s",
+                totals.records(),
+                totals.records() == 1 ? "" : "s",
+                totals.bytes(),
+                totals.ranges().size(),
+                totals.ranges().size() == 1 ? "" : "s",
                 topic,
                 seconds,
                 failure == null ? "" : ", then an error");
     }
 
     private Map<String, @Nullable Object> toJson() {
+        AcknowledgedRecords.Totals totals = acknowledged.totals();
         List<Map<String, @Nullable Object>> partitions = new ArrayList<>();
-        acknowledged.forEach((partition, offsets) -> partitions.add(
-                JsonText.object("partition", partition, "firstOffset", offsets.first(), "lastOffset", offsets.last())));
+        for (AcknowledgedRecords.OffsetRange range : totals.ranges()) {
+            partitions.add(JsonText.object(
+                    "partition", range.partition(), "firstOffset", range.first(), "lastOffset", range.last()));
+        }
         return JsonText.object(
                 "topic",
                 topic,
                 "records",
-                records,
+                totals.records(),
                 "bytes",
-                bytes,
+                totals.bytes(),
                 "partitions",
                 partitions,
                 "complete",

@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,6 +38,21 @@ class ProduceFilesTest {
     @AfterAll
     void stop() {
         cluster.close();
+    }
+
+    @Test
+    void sendsALargeFileInOrderToATopicThatRefusesLargeBatches() throws IOException {
+        List<String> lines = IntStream.range(0, 1_700)
+                .mapToObj(number -> number + "x".repeat(10_000))
+                .toList();
+        cluster.run("topic create narrow --config max.message.bytes=100000");
+
+        cluster.run("produce narrow --timeout 60 --file " + Files.write(directory.resolve("large.txt"), lines));
+
+        assertThat(consumed("narrow", "").stream().map(line -> line.replaceAll("\\D+", "")))
+                .containsExactlyElementsOf(IntStream.range(0, lines.size())
+                        .mapToObj(Integer::toString)
+                        .toList());
     }
 
     @Test

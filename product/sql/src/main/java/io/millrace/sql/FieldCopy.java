@@ -24,7 +24,7 @@ final class FieldCopy {
 
     private final JsonParser json;
     private final @Nullable String place;
-    private final StringBuilder copy = new StringBuilder(64);
+    private final StringBuilder copy = new StringBuilder(128);
     private boolean fits = true;
 
     /** @param place names the record if the shape is to be widened; null to only compare */
@@ -167,11 +167,26 @@ final class FieldCopy {
     }
 
     private void string(String text) throws SchemaMismatchException {
-        if (UnpairedSurrogates.occurIn(text)) {
-            throw new SchemaMismatchException("A string has half of a UTF-16 surrogate pair");
-        }
-        JsonStringEncoder.getInstance().quoteAsString(text, copy.append('"'));
         copy.append('"');
+        if (isPlain(text)) {
+            copy.append(text); // the encoder appends each character by itself
+        } else if (UnpairedSurrogates.occurIn(text)) {
+            throw new SchemaMismatchException("A string has half of a UTF-16 surrogate pair");
+        } else {
+            JsonStringEncoder.getInstance().quoteAsString(text, copy);
+        }
+        copy.append('"');
+    }
+
+    /** Returns true if the text has no surrogate, and no character that JSON escapes. */
+    private static boolean isPlain(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            char next = text.charAt(i);
+            if (next < ' ' || next == '"' || next == '\\' || Character.isSurrogate(next)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private void number(@Nullable Shape shape, DeclaredType.Kind declared) throws IOException {

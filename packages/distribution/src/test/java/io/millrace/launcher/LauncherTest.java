@@ -204,11 +204,13 @@ class LauncherTest extends LauncherFixture {
     }
 
     @Test
-    void limitsTheYoungGenerationOfQueriesThatRunOnce() throws Exception {
+    void limitsTheYoungGenerationOfQueriesAndTheHeapOfContinuousOnes() throws Exception {
         sandbox.run(launcher, "sql", "q");
         assertThat(sandbox.calls("java").getLast()).contains("MaxNewSize");
         sandbox.run(launcher, "sql", "q", "--into=t");
-        assertThat(sandbox.calls("java").getLast()).doesNotContain("MaxNewSize");
+        assertThat(sandbox.calls("java").getLast()).contains("MaxNewSize");
+        assertThat(Integer.parseInt(sandbox.calls("java").getLast().replaceAll("(?s).*-Xmx(\\d+)m.*", "$1")))
+                .isBetween(512, 2048);
     }
 
     @Test

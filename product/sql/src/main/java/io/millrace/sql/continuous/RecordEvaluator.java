@@ -284,6 +284,7 @@ final class RecordEvaluator {
             rows.clear();
             evaluation.engine().rows(select.sql(), cells -> rows.add(Row.of(cells, plan, select)));
         });
+        visible.clear(); // the query would keep these records on the heap beside those of the next batch
         if (spellings.hasMasks() || plan.copied().contains(RowEncoding.HEADERS)) {
             checkRows(records, rows);
         }

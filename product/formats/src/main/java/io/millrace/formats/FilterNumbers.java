@@ -1,6 +1,8 @@
 package io.millrace.formats;
 
+import dev.cel.common.values.CelByteString;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.math.MathContext;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,19 @@ final class FilterNumbers {
             return new BigDecimal(text);
         }
         return value instanceof Number number ? number : null;
+    }
+
+    /** As {@link #from}, also for the forms in which serializers write a number as a key: a JSON string, and a binary integer. */
+    static @Nullable Number serialized(Object value) {
+        return switch (value) {
+            case String text
+            when text.length() > 2 && text.startsWith("\"") && text.endsWith("\"") ->
+                from(text.substring(1, text.length() - 1));
+            case CelByteString bytes
+            when bytes.size() == Integer.BYTES || bytes.size() == Long.BYTES ->
+                new BigInteger(bytes.toByteArray()).longValue();
+            default -> from(value);
+        };
     }
 
     static boolean isNaN(Number number) {

@@ -135,8 +135,8 @@ final class FilterOperators {
 
     private static boolean areEqual(Object left, Object right) {
         if (left instanceof Number || right instanceof Number) {
-            Number first = FilterNumbers.from(left);
-            Number second = FilterNumbers.from(right);
+            Number first = FilterNumbers.serialized(left);
+            Number second = FilterNumbers.serialized(right);
             return first != null
                     && second != null
                     && !FilterNumbers.isNaN(first)

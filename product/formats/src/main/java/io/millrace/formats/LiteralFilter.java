@@ -24,7 +24,7 @@ public final class LiteralFilter {
     /** The start of a part that was to be decoded, and has stayed bytes. */
     private static final byte[] BASE64 = Utils.utf8("base64:");
 
-    private final byte @Nullable [] key;
+    private final @Nullable KeySearch key;
     private final List<Header> headers;
     private final @Nullable TextSearch search;
     private final Supplier<RecordDecoding> decoding;
@@ -35,12 +35,13 @@ public final class LiteralFilter {
     public LiteralFilter(
             @Nullable String key, List<String> headers, @Nullable String contained, Supplier<RecordDecoding> decoding) {
         this.decoding = decoding;
-        this.key = key == null ? null : Utils.utf8(key);
+        this.key = key == null ? null : KeySearch.exact(key);
         this.headers = headers.stream().map(LiteralFilter::header).toList();
-        this.search = contained == null ? null : new TextSearch(contained, false);
+        this.search = contained == null ? null : TextSearch.exact(contained);
     }
 
-    private static Header header(String text) {
+    /** @throws IllegalArgumentException unless the text is NAME=VALUE */
+    public static Header header(String text) {
         int equalsSign = text.indexOf('=');
         if (equalsSign < 1) {
             throw new IllegalArgumentException("header requires NAME=VALUE, not '" + text + "'.");
@@ -54,8 +55,10 @@ public final class LiteralFilter {
      */
     public boolean matches(RecordFields fields, Function<RecordPart, byte @Nullable []> content) {
         TextSearch text = search;
+        KeySearch wanted = key;
         return headers.stream().allMatch(header -> Iterables.contains(fields.headers(), header))
-                && (key == null || matches(RecordPart.KEY, fields, content, bytes -> Arrays.equals(key, bytes)))
+                && (wanted == null
+                        || matches(RecordPart.KEY, fields, content, bytes -> wanted.matches(ByteBuffer.wrap(bytes))))
                 && (text == null
                         || matches(RecordPart.VALUE, fields, content, bytes -> text.isIn(ByteBuffer.wrap(bytes))));
     }

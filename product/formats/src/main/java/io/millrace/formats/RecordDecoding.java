@@ -93,10 +93,11 @@ public record RecordDecoding(@Nullable SchemaCache schemas, Decoding key, Decodi
         return part.idHeader(headers) != null || !TextContent.mayBePrintable(bytes);
     }
 
-    /** Returns why a search has seen only the bytes, or null. Eight bytes without a known schema are most likely an integer. */
+    /** Returns why a search has seen only the bytes, or null. Without a known schema, 8 bytes are most likely an integer, and 16 a UUID. */
     public static @Nullable String searchProblem(ByteBuffer bytes, DecodedBytes decoded) {
-        boolean isInteger = decoded.schemaId() == null && bytes.remaining() == Long.BYTES;
-        return decoded.format().equals(DecodedBytes.BINARY) && !isInteger ? decoded.problem() : null;
+        boolean isNumber =
+                decoded.schemaId() == null && (bytes.remaining() == Long.BYTES || bytes.remaining() == 2 * Long.BYTES);
+        return decoded.format().equals(DecodedBytes.BINARY) && !isNumber ? decoded.problem() : null;
     }
 
     /** As {@link #decode}, but on a cluster without a registry the bytes stay undecoded. Other records of the topic may need no schema. */

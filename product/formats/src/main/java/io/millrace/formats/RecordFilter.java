@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,6 +151,11 @@ public final class RecordFilter {
      * @throws UncheckedIOException if the expression reads a key or value whose schema cannot be fetched
      */
     public boolean matches(RecordFields fields) {
+        return matches(fields, _ -> {});
+    }
+
+    /** @param problems gets the reason if the record does not match, and could not be decoded */
+    public boolean matches(RecordFields fields, Consumer<String> problems) {
         FilterVariables variables = new FilterVariables(fields, decoding, ofKey, ofValue);
         FilterBudget budget = new FilterBudget(fields);
         var sawNull = new AtomicBoolean();
@@ -181,6 +187,7 @@ public final class RecordFilter {
         if (problem != null && !matches) {
             lastDecodingProblem = problem;
             undecodedRecords.incrementAndGet();
+            problems.accept(problem);
         }
         return matches;
     }

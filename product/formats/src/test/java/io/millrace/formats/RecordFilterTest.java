@@ -3,6 +3,8 @@ package io.millrace.formats;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -33,6 +35,7 @@ class RecordFilterTest {
     @ValueSource(
             strings = {
                 "value.id == 17 && key == '17'",
+                "key == 17 && key != 18",
                 "value.total > 9",
                 "value.note == null",
                 "value.items.exists(i, i.sku.matches('^t.{2}$'))",
@@ -44,6 +47,18 @@ class RecordFilterTest {
     void evaluatesConditions(String condition) {
         assertThat(RecordFilter.compile(condition).matches(ORDER)).isTrue();
         assertThat(RecordFilter.compile("!(" + condition + ")").matches(ORDER)).isFalse();
+    }
+
+    @Test
+    void numberEqualsEachFormOfAKey() {
+        for (byte[] key :
+                List.of(Utils.utf8("4711"), Utils.utf8("\"4711\""), Ints.toByteArray(4711), Longs.toByteArray(4711))) {
+            var fields = new RecordFields(0, 0, 0, ByteBuffer.wrap(key), null, List.of());
+
+            assertThat(RecordFilter.compile("key == 4711 && key in [4711]").matches(fields))
+                    .isTrue();
+            assertThat(RecordFilter.compile("key == 4712").matches(fields)).isFalse();
+        }
     }
 
     private static boolean matches(String condition, String value) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.millrace.console.view.JsonObject;
 import io.millrace.formats.ByteText;
 import io.millrace.formats.DecodedBytes;
+import io.millrace.formats.DecodedJson;
 import io.millrace.formats.RecordDecoding;
 import io.millrace.formats.registry.RecordPart;
 import java.io.IOException;

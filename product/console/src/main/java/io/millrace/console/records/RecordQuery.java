@@ -8,6 +8,7 @@ import io.millrace.formats.Decoding;
 import io.millrace.formats.RecordDecoding;
 import io.millrace.formats.RecordFields;
 import io.millrace.formats.RecordFilter;
+import io.millrace.formats.TextFilter;
 import io.millrace.formats.TimeRange;
 import io.millrace.formats.registry.SchemaCache;
 import io.millrace.protocol.records.BatchMemory;
@@ -28,7 +29,7 @@ final class RecordQuery implements BatchMemory.RecordUse {
     private static final int PREVIEW_BYTES = 2_000;
     private static final int FULL_BYTES = 4 << 20;
     /** The JSON objects of one header, however short it is. */
-    private static final int HEADER_OBJECT_BYTES = 512;
+    static final int HEADER_OBJECT_BYTES = 512;
     /** Copies of the bytes that are shown: decoded, as text or hex, and in the response. */
     private static final int SHOWN_COPIES = 10;
     /** Copies of a record that a filter or a search makes to decode it. */

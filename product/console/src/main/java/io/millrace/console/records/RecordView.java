@@ -2,6 +2,7 @@ package io.millrace.console.records;
 
 import io.millrace.console.view.JsonObject;
 import io.millrace.formats.DecodedBytes;
+import io.millrace.formats.DecodedJson;
 import io.millrace.formats.Decoding;
 import io.millrace.formats.RecordDecoding;
 import io.millrace.formats.registry.RecordPart;

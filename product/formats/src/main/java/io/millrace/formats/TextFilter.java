@@ -1,9 +1,5 @@
-package io.millrace.console.records;
+package io.millrace.formats;
 
-import io.millrace.formats.DecodedBytes;
-import io.millrace.formats.Decoding;
-import io.millrace.formats.RecordDecoding;
-import io.millrace.formats.TextSearch;
 import io.millrace.formats.registry.RecordPart;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -11,41 +7,60 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds text in keys, values and headers. It decodes only those that are no plain text or have a chosen decoder, so that a search passes millions of
- * other records. Letters of the Latin alphabet match in both cases.
+ * other records. It matches as {@link TextSearch#typed} does, and also finds a number or UUID that is a binary key. For one thread.
  */
-final class TextFilter {
+public final class TextFilter {
     private static final int DECODED_CHARACTERS_MAX = 8 << 20;
 
     private final TextSearch wanted;
+    private final KeySearch asKey;
     private final RecordDecoding decoding;
     private @Nullable String problem;
+    private @Nullable String lastProblem;
 
-    /** @param text empty to match all records */
-    TextFilter(String text, RecordDecoding decoding) {
+    /** @param text blank to match all records */
+    public TextFilter(String text, RecordDecoding decoding) {
         this.decoding = decoding;
-        this.wanted = new TextSearch(text, true);
+        this.wanted = TextSearch.typed(text);
+        this.asKey = KeySearch.typed(text);
     }
 
-    boolean matches(Record entry) {
-        return isEmpty()
+    public boolean matches(Record entry) {
+        return matches(entry, _ -> {});
+    }
+
+    /** @param problems gets the reason if the record does not match, and only its bytes could be searched */
+    public boolean matches(Record entry, Consumer<String> problems) {
+        problem = null;
+        boolean matches = isEmpty()
+                || (entry.hasKey() && asKey.forms().contains(entry.key()))
                 || isIn(RecordPart.VALUE, decoding.value(), entry.value(), entry)
                 || isIn(RecordPart.KEY, decoding.key(), entry.key(), entry)
                 || matches(entry.headers());
+        if (problem != null) {
+            lastProblem = problem;
+            if (!matches) {
+                problems.accept(problem);
+            }
+        }
+        return matches;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return wanted.isEmpty();
     }
 
     /** A sentence about the records of which only the bytes could be searched. */
-    Optional<String> warning() {
-        return Optional.ofNullable(problem).map(reason -> "The search saw only the bytes of some records: " + reason);
+    public Optional<String> warning() {
+        return Optional.ofNullable(lastProblem)
+                .map(reason -> "The search saw only the bytes of some records: " + reason);
     }
 
     /** A format without a schema is a guess, so its bytes count too. */

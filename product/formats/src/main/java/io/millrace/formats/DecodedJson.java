@@ -1,25 +1,24 @@
-package io.millrace.console.records;
+package io.millrace.formats;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
-import io.millrace.console.view.JsonObject;
-import io.millrace.formats.DecodedBytes;
 import io.millrace.formats.schema.BoundedJsonFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 
 /**
  * The JSON text of a decoded key or value, or its start. The text can be many times as long as the bytes, because it repeats field names.
  *
  * @param cut whether the text is incomplete
  */
-record DecodedJson(String text, boolean cut) {
+public record DecodedJson(String text, boolean cut) {
     /** A decimal with a larger scale keeps its exponent. */
     private static final int PLAIN_SCALE_MAX = 100;
 
@@ -35,11 +34,21 @@ record DecodedJson(String text, boolean cut) {
             }))
             .build();
 
+    /** Bytes in a guessed format may be anything, so they are hex. */
+    private static final JsonMapper GUESSED = JsonMapper.builder(new BoundedJsonFactory())
+            .addModule(new SimpleModule().addSerializer(byte[].class, new JsonSerializer<>() {
+                @Override
+                public void serialize(byte[] bytes, JsonGenerator json, SerializerProvider provider)
+                        throws IOException {
+                    json.writeString("0x" + HexFormat.of().formatHex(bytes));
+                }
+            }))
+            .build();
+
     /** @param bytes those that were decoded */
-    static DecodedJson of(DecodedBytes decoded, ByteBuffer bytes, int charactersMax) {
+    public static DecodedJson of(DecodedBytes decoded, ByteBuffer bytes, int charactersMax) {
         LimitedWriter text = new LimitedWriter(charactersMax);
-        try (JsonGenerator json =
-                (decoded.schemaId() == null ? JsonObject.writer() : BY_SCHEMA.writer()).createGenerator(text)) {
+        try (JsonGenerator json = (decoded.schemaId() == null ? GUESSED : BY_SCHEMA).createGenerator(text)) {
             decoded.writeContent(bytes, json);
         } catch (IOException e) {
             if (!text.full) {

@@ -1,0 +1,83 @@
+package io.millrace.formats;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TextSearchTest {
+    private static ByteBuffer bytes(String text) {
+        return ByteBuffer.wrap(Utils.utf8("xx" + text)).position(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+        Müller; {"name":"M\\u00fcller"}; true; true
+        Müller; {"name":"M\\u00FCller"}; true; true
+        Müller; MÜLLER; true; false
+        Müller; M\\u00dcLLER; true; false
+        Müller; Mu\u0308ller; true; false
+        Müller; Muller; false; false
+        straße; STRASSE; true; false
+        STRASSE; Straße; true; false
+        σοφός; ΣΟΦΌΣ; true; false
+        `4711 `; {"id":4711}; true; false
+        `\u00a04711\u200b`; 4711; true; false
+        a/b; "a\\/b"; true; true
+        say "hi"; "say \\"hi\\""; true; true
+        😀; "\\ud83d\\ude00"; true; true
+        C:\\new; C:\\new; true; true
+        C:\\new; "C:\\\\new"; true; true
+        ü; \\\\u00fc; false; false
+        ü; \\u00f; false; false
+        aab; aaab\\; true; true
+        """)
+    void findsTextHoweverItIsWritten(String wanted, String stored, boolean ifTyped, boolean ifExact) {
+        assertThat(TextSearch.typed(wanted).isIn(bytes(stored))).isEqualTo(ifTyped);
+        assertThat(TextSearch.exact(wanted).isIn(bytes(stored))).isEqualTo(ifExact);
+    }
+
+    @Test
+    void agreesWithStringSearchBetweenInvalidBytes() {
+        var random = new Random(1);
+        for (int i = 0; i < 20_000; i++) {
+            String wanted = text(random, 1 + random.nextInt(4));
+            byte[] stored = Utils.utf8(text(random, 12));
+            stored[random.nextInt(stored.length)] = (byte) (0x80 + random.nextInt(0x80));
+            String text = new String(stored, StandardCharsets.UTF_8);
+
+            assertThat(TextSearch.exact(wanted).isIn(ByteBuffer.wrap(stored)))
+                    .as("%s in %s", wanted, text)
+                    .isEqualTo(text.contains(wanted));
+        }
+    }
+
+    private static String text(Random random, int length) {
+        return random.ints(length, 0, 5)
+                .mapToObj(i -> List.of("a", "a", "b", "ü", "€").get(i))
+                .collect(Collectors.joining());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+        4711; true
+        "4711"; true
+        {"id":4711}; true
+        {"schema":{"type":"struct"},"payload":{"id":"4711"}}; true
+        {"id":4711,"line":1}; false
+        47110; false
+        04711; false
+        {"id":4711; false
+        """)
+    void keyMatchesAsAWhole(String key, boolean matches) {
+        assertThat(KeySearch.exact("4711").matches(bytes(key))).isEqualTo(matches);
+        assertThat(KeySearch.typed("4711 ").matches(bytes(key))).isEqualTo(matches);
+    }
+}

@@ -125,6 +125,11 @@ public abstract class TestPartitionLog implements PartitionLog {
     }
 
     @Override
+    public Object history() {
+        return this;
+    }
+
+    @Override
     public long compactedTo() {
         return 0;
     }

@@ -131,6 +131,12 @@ public interface PartitionLog extends LogView {
     /** Returns the offset up to which compaction may have removed records. */
     long compactedTo();
 
+    /**
+     * Returns a token that stays equal as long as records are only appended, compacted or deleted. A truncation or a repair can put other
+     * records at an offset, and changes it. So can opening or moving the log.
+     */
+    Object history();
+
     /** Returns the size of all local segments. */
     long sizeInBytes();
 

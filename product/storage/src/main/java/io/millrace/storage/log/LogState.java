@@ -28,6 +28,7 @@ public final class LogState {
     private final Path path;
     private volatile LogConfig config;
     private volatile SegmentList segments = SegmentList.EMPTY;
+    private volatile Object history = new Object();
     private volatile LeaderEpochs epochs = LeaderEpochs.NONE;
     private volatile LogStart start;
     private volatile LogPosition end;
@@ -104,6 +105,16 @@ public final class LogState {
 
     public void segments(SegmentList changed) {
         segments = changed;
+    }
+
+    /** See {@link io.millrace.storage.PartitionLog#history}. A truncation creates another state. */
+    public Object history() {
+        return history;
+    }
+
+    /** To be called after a repair has replaced a segment. */
+    public void changeHistory() {
+        history = new Object();
     }
 
     /** All epochs, including those before the log's start: a crash may undo a new start offset. */

@@ -377,6 +377,11 @@ public final class RelocatableLog implements PartitionLog {
     }
 
     @Override
+    public Object history() {
+        return location.log.state().history();
+    }
+
+    @Override
     public long compactedTo() {
         return location.log.volume().cleanedOffsets().changedTo(partition());
     }

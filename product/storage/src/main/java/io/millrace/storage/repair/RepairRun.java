@@ -335,6 +335,7 @@ final class RepairRun {
                     writer.finishCheckpoint();
                 })
                 .thenCompose(_ -> log.replace(List.of(original), repaired))
+                .whenComplete((_, _) -> state.changeHistory())
                 .thenAcceptAsync(
                         isReplaced -> {
                             if (!isReplaced) {

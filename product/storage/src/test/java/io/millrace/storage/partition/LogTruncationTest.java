@@ -65,7 +65,9 @@ class LogTruncationTest {
         SimStore sim = new SimStore("/a");
         PartitionLog log = fiveBatches(sim);
 
+        Object history = log.history();
         assertThat(done(sim, log.truncate(7)).offset()).isEqualTo(6);
+        assertThat(log.history()).isNotEqualTo(history);
         assertThat(log.endOf(1, 5)).contains(new EpochEnd(1, 6));
         assertThat(log.latestEpoch()).contains(1);
 
@@ -83,9 +85,11 @@ class LogTruncationTest {
         PartitionLog log = fiveBatches(sim);
         LogPosition end = log.end();
 
+        Object history = log.history();
         assertThat(done(sim, log.truncate(10))).isEqualTo(end);
         assertThat(done(sim, log.truncate(99))).isEqualTo(end);
         append(sim, log, 2, "more");
+        assertThat(log.history()).isEqualTo(history);
         assertThat(values(log)).hasSize(11);
     }
 

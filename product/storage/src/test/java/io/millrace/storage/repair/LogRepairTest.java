@@ -72,6 +72,15 @@ class LogRepairTest {
     }
 
     @Test
+    void repairChangesTheHistoryOfTheLog() throws IOException {
+        replica.flip(14);
+        Object history = replica.log().history();
+
+        assertThat(replica.repairFrom(intact).replaced()).isNotEmpty();
+        assertThat(replica.log().history()).isNotEqualTo(history);
+    }
+
+    @Test
     void replacesUnreadableSectorsAlsoAfterARestart() throws IOException {
         replica.checkpoint();
         replica.sim().disk().makeUnreadable(replica.place(14).file(), 600);

@@ -1,8 +1,6 @@
 package io.millrace.queues.redrive;
 
-import static io.millrace.queues.share.DeadLetterSettings.HEADER_PREFIX;
-import static io.millrace.queues.share.DeadLetterSettings.TOPIC_ID_HEADER;
-
+import io.millrace.api.queues.DeadLetterOrigin;
 import io.millrace.api.queues.ListDeadLettersCall;
 import io.millrace.api.queues.ListDeadLettersCall.Letter;
 import io.millrace.api.queues.ListDeadLettersCall.Letters;
@@ -30,15 +28,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeaders;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.utils.Utils;
 
 /** Lists which records the dead letters of a share group name, one page of one partition of its dead-letter topic at a time. */
 public record ListDeadLettersOperation(ShareRequests requests) implements Operation<Request, ListDeadLettersCall.Page> {
@@ -159,10 +152,6 @@ public record ListDeadLettersOperation(ShareRequests requests) implements Operat
 
     /** Collects the letters of one group. The topic can also have those of others, and any record that a producer has sent. */
     private static final class PageContents {
-        private static final Pattern PARTITION = Pattern.compile("\\d{1,9}");
-        private static final Pattern OFFSET = Pattern.compile("\\d{1,18}");
-        private static final int TOPIC_ID_CHARS = 22;
-
         private final String group;
         private final ClusterImage image;
         private final long copiedSinceMs;
@@ -191,9 +180,15 @@ public record ListDeadLettersOperation(ShareRequests requests) implements Operat
             }
             records++;
             bytes += record.sizeInBytes();
-            var headers = new RecordHeaders(record.headers());
-            String topic = text(headers, HEADER_PREFIX + "topic");
-            String topicId = text(headers, TOPIC_ID_HEADER);
+            DeadLetterOrigin.of(record.headers())
+                    .filter(origin -> origin.group().equals(group))
+                    .ifPresent(origin -> add(record, origin));
+            return true;
+        }
+
+        private void add(Record record, DeadLetterOrigin origin) {
+            String topic = origin.topic();
+            String topicId = origin.topicId();
             // Letters of Apache Kafka and of older brokers have no id. Copied letters have that of another cluster.
             List<String> sourceIds = sourceIds(topic);
             boolean isCopied = record.offset() < promotedAt;
@@ -203,35 +198,21 @@ public record ListDeadLettersOperation(ShareRequests requests) implements Operat
                 isCopied |= !sourceIds.isEmpty() && !topicId.equals(ownId);
                 topicId = ownId;
             }
-            String partition = text(headers, HEADER_PREFIX + "partition");
-            String offset = text(headers, HEADER_PREFIX + "offset");
-            boolean isLetter = Topic.isValid(topic)
-                    && topicId.length() <= TOPIC_ID_CHARS
-                    && PARTITION.matcher(partition).matches()
-                    && OFFSET.matcher(offset).matches();
-            if (isLetter && text(headers, HEADER_PREFIX + "group").equals(group)) {
-                var source = new Source(topic, topicId, Integer.parseInt(partition));
-                if (isCopied) {
-                    lastCopied.put(source, record.offset());
-                }
-                letters.computeIfAbsent(source, _ -> new ArrayList<>())
-                        .add(
-                                isCopied && record.timestamp() < copiedSinceMs
-                                        ? Letter.handled(record.offset())
-                                        : new Letter(record.offset(), Long.parseLong(offset)));
+            var source = new Source(topic, topicId, origin.partition());
+            if (isCopied) {
+                lastCopied.put(source, record.offset());
             }
-            return true;
+            letters.computeIfAbsent(source, _ -> new ArrayList<>())
+                    .add(
+                            isCopied && record.timestamp() < copiedSinceMs
+                                    ? Letter.handled(record.offset())
+                                    : new Letter(record.offset(), origin.offset()));
         }
 
         /** The ids of the topics from which a topic was migrated or restored, with the same offsets. */
         private List<String> sourceIds(String topic) {
             return TopicOrigin.of(image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic)))
                     .topicIds();
-        }
-
-        private static String text(RecordHeaders headers, String name) {
-            Header header = headers.lastHeader(name);
-            return header == null || header.value() == null ? "" : Utils.utf8(header.value());
         }
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.queues.share;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.api.queues.DeadLetterOrigin;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.records.LoadedBatch;
 import io.millrace.queues.delivery.DeadLetters;
@@ -171,7 +172,7 @@ record DeadLetterRecords(
                                 ? "Offset rejected by client."
                                 : "Offset delivery count exceeded the threshold."),
                 new RecordHeader(
-                        DeadLetterSettings.TOPIC_ID_HEADER,
+                        DeadLetterOrigin.TOPIC_ID_HEADER,
                         partition.id().topicId().toString().getBytes(UTF_8))));
         String reason = reasons.get(offset);
         if (reason != null) {
@@ -181,6 +182,6 @@ record DeadLetterRecords(
     }
 
     private static Header header(String name, String value) {
-        return new RecordHeader(DeadLetterSettings.HEADER_PREFIX + name, value.getBytes(UTF_8));
+        return new RecordHeader(DeadLetterOrigin.HEADER_PREFIX + name, value.getBytes(UTF_8));
     }
 }

@@ -21,12 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record DeadLetterSettings(
         String topic, boolean isSet, boolean copiesRecords, String prefix, boolean createsTopic) {
-    /** Starts the names of Kafka's headers of a dead letter. */
-    public static final String HEADER_PREFIX = "__dlq.errors.";
-
-    /** Tells the topic of a letter's record from a later one with the same name. */
-    public static final String TOPIC_ID_HEADER = "millrace.dlq.topic.id";
-
     private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
 
     /** The settings of the broker, which can change for all brokers of the cluster while they run. */

@@ -1,0 +1,57 @@
+package io.millrace.api.queues;
+
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * The record that a dead letter names in its headers, and the group that has given it up.
+ *
+ * @param topicId empty in the letters of Apache Kafka, of older brokers, of queries and of connectors
+ */
+public record DeadLetterOrigin(String group, String topic, String topicId, int partition, long offset) {
+    /** Starts the names of Kafka's headers of a dead letter. */
+    public static final String HEADER_PREFIX = "__dlq.errors.";
+
+    /** Tells the topic of a letter's record from a later one with the same name. */
+    public static final String TOPIC_ID_HEADER = "millrace.dlq.topic.id";
+
+    private static final String CONNECT_PREFIX = "__connect.errors.";
+    private static final Pattern PARTITION = Pattern.compile("\\d{1,9}");
+    private static final Pattern OFFSET = Pattern.compile("\\d{1,18}");
+    private static final int TOPIC_ID_CHARS = 22;
+
+    /** Empty unless these are the headers of a letter of a share group or a query. Any producer can send them. */
+    public static Optional<DeadLetterOrigin> of(Header[] headers) {
+        return of(headers, HEADER_PREFIX, text(headers, HEADER_PREFIX + "group"), text(headers, TOPIC_ID_HEADER));
+    }
+
+    /** The same for a letter of a sink connector. */
+    public static Optional<DeadLetterOrigin> ofConnector(Header[] headers) {
+        return of(headers, CONNECT_PREFIX, "connect-" + text(headers, CONNECT_PREFIX + "connector.name"), "");
+    }
+
+    private static Optional<DeadLetterOrigin> of(Header[] headers, String prefix, String group, String topicId) {
+        String topic = text(headers, prefix + "topic");
+        String partition = text(headers, prefix + "partition");
+        String offset = text(headers, prefix + "offset");
+        return Topic.isValid(topic)
+                        && topicId.length() <= TOPIC_ID_CHARS
+                        && PARTITION.matcher(partition).matches()
+                        && OFFSET.matcher(offset).matches()
+                ? Optional.of(new DeadLetterOrigin(
+                        group, topic, topicId, Integer.parseInt(partition), Long.parseLong(offset)))
+                : Optional.empty();
+    }
+
+    private static String text(Header[] headers, String name) {
+        for (int i = headers.length - 1; i >= 0; i--) {
+            if (headers[i].key().equals(name)) {
+                return headers[i].value() == null ? "" : Utils.utf8(headers[i].value());
+            }
+        }
+        return "";
+    }
+}

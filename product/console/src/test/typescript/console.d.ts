@@ -153,6 +153,19 @@ interface Reads {
   'login-options': { password: boolean; provider: string | null };
 }
 
+interface DeadLetterPlace { group: string; topic: string; partition: number; offset: number }
+interface TimelineEntry {
+  topic: string; partition: number; offset: number; timestamp: number; record?: StoredRecord; error?: string;
+  groups: Values; deadLetters: DeadLetterPlace[]; deadLetterOf?: DeadLetterPlace;
+}
+/** The answer to POST /api/find. */
+interface Found {
+  entries: TimelineEntry[]; cursor: string; waitMs: number;
+  summary: {
+    topics: number; partitions: number; searchedPartitions: number; readBytes: number; matches: number; omitted: number; gaps: string[]; notes: string[];
+  };
+}
+
 interface ProviderTokens { token: string; refreshToken: string; lifetimeMs: number }
 
 /** The changes that the broker can also preview. */

@@ -63,9 +63,12 @@ class LayersTest {
             entry("formats", List.of()),
             entry("monitoring", List.of("network", "http", "admin", "insight")),
             entry("registry", List.of("broker", "http", "formats")),
+            entry("find", List.of("broker", "formats")),
             entry("console", List.of("network", "http", "formats", "insight")),
             entry("rest", List.of("network", "http", "formats", "insight")),
-            entry("server", List.of("console", "rest", "registry", "monitoring", "standby", "teams", "restore")),
+            entry(
+                    "server",
+                    List.of("console", "rest", "registry", "monitoring", "standby", "teams", "restore", "find")),
             entry("standby", List.of("broker", "migration")),
             entry("migration", List.of("client", "remote", "formats")),
             entry("sql", List.of("client", "formats")),
@@ -117,6 +120,7 @@ class LayersTest {
         "admin, monitoring",
         "restore, server",
         "teams, server",
+        "find, server",
         "standby, cli",
         "queues, insight monitoring rest"
     })

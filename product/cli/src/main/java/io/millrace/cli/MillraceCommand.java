@@ -15,6 +15,7 @@ import io.millrace.cli.context.LoginCommand;
 import io.millrace.cli.context.LogoutCommand;
 import io.millrace.cli.context.WhoamiCommand;
 import io.millrace.cli.doctor.DoctorCommand;
+import io.millrace.cli.find.FindCommand;
 import io.millrace.cli.group.GroupCommand;
 import io.millrace.cli.group.QueueCommand;
 import io.millrace.cli.log.LogCommand;
@@ -46,6 +47,7 @@ import picocli.CommandLine.Option;
             MillraceCommand.Start.class,
             ProduceCommand.class,
             ConsumeCommand.class,
+            FindCommand.class,
             ReplayCommand.class,
             SqlCommand.class,
             TableCommand.class,
@@ -91,7 +93,7 @@ import picocli.CommandLine.Option;
               1  the operation failed or was rejected
               2  invalid options or configuration
               3  no broker, schema registry or identity provider responded
-              4  no such topic, partition, group, transaction, subject, table or connector
+              4  no such topic, partition, record, group, transaction, subject, table or connector
               5  'apply --dry-run' has found changes\
             """)
 final class MillraceCommand extends CommandGroup implements IVersionProvider {

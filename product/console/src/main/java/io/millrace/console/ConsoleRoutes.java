@@ -17,6 +17,7 @@ import io.millrace.console.flow.FlowPage;
 import io.millrace.console.groups.GroupsPage;
 import io.millrace.console.groups.LagHistory;
 import io.millrace.console.groups.OffsetReset;
+import io.millrace.console.records.FindPage;
 import io.millrace.console.records.ProducePage;
 import io.millrace.console.records.RecordsPage;
 import io.millrace.console.schemas.SchemaEdits;
@@ -97,6 +98,7 @@ final class ConsoleRoutes {
     private void addChanges(LagHistory history) {
         // A cursor can be too long for a URL.
         postLarge("records", AclOperation.READ, (view, request) -> new RecordsPage(view).read(request));
+        postLarge("find", AclOperation.READ, (view, request) -> new FindPage(view).step(request));
         postLarge("produce", AclOperation.WRITE, (view, request) -> new ProducePage(view).send(request));
         post("send-again", (view, request) -> new ProducePage(view).sendAgain(request));
         post("create-topic", (view, request) -> new TopicEdits(view).create(request));

@@ -21,6 +21,10 @@ import io.millrace.broker.topics.DeletedTopicSweeper;
 import io.millrace.broker.verification.HangingTransactionAborter;
 import io.millrace.broker.verification.LocalMarkerWriter;
 import io.millrace.broker.verification.TransactionVerifier;
+import io.millrace.console.gateway.ExternalRegistryGuard;
+import io.millrace.find.FindOperation;
+import io.millrace.find.scan.ScanSources;
+import io.millrace.formats.registry.HttpRegistryTransport;
 import io.millrace.formats.registry.RegistryTransport;
 import io.millrace.http.HttpBudgets;
 import io.millrace.insight.activity.ClusterActivity;
@@ -73,6 +77,7 @@ import io.millrace.server.settings.AuthorizerUpdates;
 import io.millrace.server.settings.BrokerKeyUpdates;
 import io.millrace.server.settings.ClientFileUpdates;
 import io.millrace.server.settings.ConnectionQuotaUpdates;
+import io.millrace.server.settings.ConsoleRegistrySettings;
 import io.millrace.server.settings.DataPermissions;
 import io.millrace.server.settings.DynamicBrokerConfig;
 import io.millrace.server.settings.FileDescriptors;
@@ -100,6 +105,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -545,8 +551,20 @@ final class BrokerStartup {
                 activity,
                 registry,
                 copies,
+                FindOperation.withScans(new ScanSources(
+                        broker.replicas(),
+                        network.server().clientQuotas(),
+                        schemasOfRecords(registry),
+                        services.replication().waits()::writtenBytes)),
                 network.listeners().changes(broker.metadata(), broker.brokerId(), blocking),
                 network.listeners().administrators());
+    }
+
+    /** A search decodes records with the registry that the console shows. */
+    private Function<ClientAccess, RegistryTransport> schemasOfRecords(RegistryRouter own) {
+        Optional<HttpRegistryTransport> external =
+                ConsoleRegistrySettings.transport(values).map(opened::add);
+        return user -> external.isPresent() ? new ExternalRegistryGuard(external.get(), user) : own.transport(user);
     }
 
     private RequestDispatcher serve(

@@ -122,6 +122,7 @@ final class OperationTable {
         }
         all.addAll(extensions.activity().reports());
         all.addAll(extensions.copies());
+        all.addAll(extensions.searches());
         return new OperationDispatcher(
                 metadata.brokerId(),
                 log,

@@ -63,6 +63,7 @@ final class StartupStages {
             ClusterActivity activity,
             RegistryRouter registry,
             List<Operation<?, ?>> copies,
+            List<Operation<?, ?>> searches,
             ChangeSubmitter changes,
             Administrators administrators) {}
 }

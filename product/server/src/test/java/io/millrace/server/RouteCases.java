@@ -98,6 +98,7 @@ final class RouteCases {
             withoutBody(Port.API, records, read, "");
             withoutBody(Port.API, records, read + "&decode=true", "");
             withoutBody(Port.API, records, read + "&where=size(value)>0", "");
+            withoutBody(Port.API, "GET /v1/find/?", "GET /v1/find?decode=true&where=size(value)>0&topic=" + topic, "");
             withoutBody(Port.API, records, read, "Accept: text/event-stream");
             withoutBody(
                     Port.API, "POST" + queues + "receive/?", "POST /v1/queues/team-jobs/receive?topic=" + topic, "");
@@ -122,6 +123,7 @@ final class RouteCases {
                     route.replaceAll("\\{\\w+}", "millrace"),
                     "");
         }
+        all.add(new Case(Port.API, "POST /v1/find/?", "POST /v1/find", JSON, 4_000_000, in("%s")));
         withoutBody(Port.API, "GET /v1/health/?", "GET /v1/health", "");
         withoutBody(Port.API, "GET /v1/openapi\\.json/?", "GET /v1/openapi.json", "");
     }
@@ -152,6 +154,7 @@ final class RouteCases {
         }
         console("produce", 4 * MB, in("{'topic':'team-in','value':%s}"));
         console("produce", 4 * MB, in("{'topic':'team-in','valueSubject':'team-in-value','value':%s}"));
+        console("find", 4 * MB, in("{'topics':'team-wide','filter':'size(value)>0','unknown':%s}"));
         console("records", 4 * MB, in("{'topic':'team-wide','at':%s}"));
         all.add(new Case(
                 Port.CONSOLE,
@@ -201,6 +204,7 @@ final class RouteCases {
                 CommitTable DeleteTable DescribeTables
                 ChangeConnector DescribeConnectors DescribeConnectorOffsets ListConnectorClasses ValidateConnector CompareConnector
                 CreateStandby DescribeStandby PromoteStandby DescribePrimary AnnounceRole CountCopy CheckOtherCluster ReadFinishedJobs TakeCut CutStep
+                FindRecords FindInLogs
                 Restore RestorePointStep FindObjects VerifyObjects VerifyLogs Report.balance Report.brokers Report.changes Report.clients
                 Report.damage Report.deleted Report.disks Report.files Report.lag Report.lost_objects Report.memory Report.pins Report.racks Report.repair
                 Report.store Report.suspect Report.tiered Report.topics Report.traffic Report.unknown Report.writers""")) {

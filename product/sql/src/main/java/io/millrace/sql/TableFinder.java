@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the topics in the syntax tree of a query, and the fields that it uses of each. In doubt, it counts the whole key and value as used. */
 final class TableFinder {
     private static final Set<String> DECODED = Set.of("key", "value", "keytext", "valuetext");
-    private static final Pattern TOPIC = Pattern.compile("[\\w.-]+");
+    private static final Pattern TOPIC = Pattern.compile("[\\w.*-]+");
     static final Pattern FILE = Pattern.compile("(?i).*\\.(csv|tsv|parquet|json|jsonl|ndjson)(\\.(gz|zst))?");
 
     private final byte[] text;
@@ -141,7 +141,7 @@ final class TableFinder {
     private boolean isFile(String name, JsonNode location) {
         boolean mayBeString = !location.canConvertToInt() || text[location.intValue()] == '\'';
         return !TOPIC.matcher(name).matches()
-                || (mayBeString && FILE.matcher(name).matches());
+                || ((mayBeString || name.contains("*")) && FILE.matcher(name).matches());
     }
 
     private void expression(JsonNode node, Scope scope) {

@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 /**
  * A topic that a query reads.
  *
+ * @param topic its name, or a pattern of names
  * @param latest only the latest record of each key
  * @param paths the used keys, values and fields of them. Each starts with a column in lower case
  * @param prefersDecimal tests the name of a field with short fractions, which is otherwise a DOUBLE
@@ -26,6 +27,11 @@ public record TableUse(String topic, boolean latest, Set<List<String>> paths, Pr
 
     public TableUse(String topic, boolean latest, Set<List<String>> paths) {
         this(topic, latest, paths, _ -> true);
+    }
+
+    /** Only the table of a pattern has the column {@code topic}. Elsewhere it would hide an alias of that name, and change {@code *}. */
+    public boolean isPattern() {
+        return topic.contains("*");
     }
 
     public boolean uses(String column) {

@@ -28,6 +28,7 @@ record TopicRow(
 
     /** The columns of {@link TopicFunction}. */
     enum Column {
+        RECORD_TOPIC(DuckDBColumnType.VARCHAR),
         RECORD_OFFSET(DuckDBColumnType.BIGINT),
         RECORD_PARTITION(DuckDBColumnType.INTEGER),
         TIME_MS(DuckDBColumnType.BIGINT),
@@ -64,6 +65,7 @@ record TopicRow(
     @Nullable
     String text(Column column) {
         return switch (column) {
+            case RECORD_TOPIC -> record.topic();
             case KEY_JSON -> key;
             case VALUE_JSON -> value;
             case KEY_TEXT -> utf8(record.key());

@@ -175,6 +175,9 @@ final class TopicTable {
         }
         columns.add("json_transform(headers_json, '\"MAP(VARCHAR, VARCHAR)\"') AS headers");
         columns.add("make_timestamptz(nullif(time_ms, -1) * 1000) AS time");
+        if (use.isPattern()) {
+            columns.add("record_topic AS topic");
+        }
         columns.add("record_partition AS partition, record_offset AS \"offset\"");
         Stream.of("key", "value")
                 .filter(part -> use.uses(part + "Text"))
@@ -188,13 +191,13 @@ final class TopicTable {
     /** Offsets order the records of one partition. A key is in several if partitions were added. Values stay out of the window, where DuckDB cannot spill wide rows. */
     private String latestRecords() {
         return """
-            (WITH keyed AS MATERIALIZED (FROM %s() WHERE key_bytes IS NOT NULL)
+            (WITH keyed AS MATERIALIZED (FROM %1$s() WHERE key_bytes IS NOT NULL)
             FROM keyed SEMI JOIN (
-              SELECT record_partition, max(record_offset) AS record_offset FROM keyed GROUP BY key_bytes, record_partition
+              SELECT %2$s record_partition, max(record_offset) AS record_offset FROM keyed GROUP BY %2$s key_bytes, record_partition
               QUALIFY lead(record_partition) OVER (
-                PARTITION BY key_bytes ORDER BY arg_max(time_ms, keyed.record_offset), record_partition) IS NULL)
-              USING (record_partition, record_offset)
-            WHERE NOT deleted)""".formatted(function);
+                PARTITION BY %2$s key_bytes ORDER BY arg_max(time_ms, keyed.record_offset), record_partition) IS NULL)
+              USING (%2$s record_partition, record_offset)
+            WHERE NOT deleted)""".formatted(function, use.isPattern() ? "record_topic," : "");
     }
 
     TopicScan scan() {

@@ -9,7 +9,7 @@ public final class ExitCode {
     public static final int USAGE = 2;
     /** No broker responded. */
     public static final int UNREACHABLE = 3;
-    /** The topic, partition, group, transaction, user, broker or file does not exist. */
+    /** The topic, partition, record, group, transaction, user, broker or file does not exist. */
     public static final int NOT_FOUND = 4;
 
     /** A dry run of {@code apply} has found that the cluster differs from the files. */

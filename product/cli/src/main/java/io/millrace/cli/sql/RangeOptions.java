@@ -1,7 +1,9 @@
 package io.millrace.cli.sql;
 
+import io.millrace.api.find.TopicPattern;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
+import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.record.ConsumeCommand;
 import io.millrace.cli.record.PointOption;
 import io.millrace.cli.record.ReadEnds;
@@ -16,6 +18,7 @@ import io.millrace.sql.RecordSource;
 import io.millrace.sql.TableUse;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -68,8 +71,12 @@ final class RangeOptions {
             config.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, POLL_RECORDS);
             var search = new TimeSearch(config, client.timeoutMs());
             try (var consumer = new KafkaConsumer<byte[], byte[]>(config)) {
-                List<TopicPartition> all = query.topics().stream()
-                        .flatMap(topic -> partitions(consumer, topic).stream())
+                Map<String, List<TopicPartition>> byTable = new LinkedHashMap<>();
+                query.tables()
+                        .forEach(table -> byTable.computeIfAbsent(table.topic(), _ -> partitions(consumer, table)));
+                List<TopicPartition> all = byTable.values().stream()
+                        .flatMap(List::stream)
+                        .distinct()
                         .toList();
                 ReadEnds ends = isSample
                         ? new ReadEnds(consumer.endOffsets(all))
@@ -78,9 +85,7 @@ final class RangeOptions {
                 for (TableUse table : query.tables()) {
                     Map<TopicPartition, Long> starts = PointOption.offsets(
                             consumer,
-                            all.stream()
-                                    .filter(partition -> partition.topic().equals(table.topic()))
-                                    .toList(),
+                            Objects.requireNonNull(byTable.get(table.topic())),
                             table.latest() ? new StartPoint.Beginning() : start,
                             search);
                     sources.put(
@@ -99,14 +104,30 @@ final class RangeOptions {
         return table -> Objects.requireNonNull(sources.get(table));
     }
 
-    private static List<TopicPartition> partitions(KafkaConsumer<?, ?> consumer, String topic) {
-        List<PartitionInfo> partitions = consumer.partitionsFor(topic);
+    private static List<TopicPartition> partitions(KafkaConsumer<?, ?> consumer, TableUse table) {
+        List<PartitionInfo> partitions =
+                table.isPattern() ? matching(consumer, table.topic()) : consumer.partitionsFor(table.topic());
         if (partitions.isEmpty()) {
-            throw CliException.topicNotFound(topic);
+            throw CliException.topicNotFound(table.topic());
         }
         return partitions.stream()
-                .map(info -> new TopicPartition(topic, info.partition()))
+                .map(info -> new TopicPartition(info.topic(), info.partition()))
                 .toList();
+    }
+
+    private static List<PartitionInfo> matching(KafkaConsumer<?, ?> consumer, String text) {
+        if (!TopicPattern.isValid(text)) {
+            throw CliException.usage("The pattern '" + text + "' is longer than the name of a topic can be.");
+        }
+        var pattern = new TopicPattern(text);
+        List<PartitionInfo> partitions = consumer.listTopics().values().stream()
+                .flatMap(List::stream)
+                .filter(info -> pattern.matches(info.topic()))
+                .toList();
+        if (partitions.isEmpty()) {
+            throw new CliException(ExitCode.NOT_FOUND, pattern.noMatch());
+        }
+        return partitions;
     }
 
     static Map<String, Object> consumerConfig(ClientOptions client) {

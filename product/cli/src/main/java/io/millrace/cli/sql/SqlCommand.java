@@ -16,6 +16,7 @@ import io.millrace.metadata.config.TextInput;
 import io.millrace.sql.Engine;
 import io.millrace.sql.Query;
 import io.millrace.sql.QueryException;
+import io.millrace.sql.TableUse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -44,6 +45,7 @@ import picocli.CommandLine.Parameters;
             A topic is a table with key, value, headers, time, partition and "offset".
             The fields of a value are value.NAME, in JSON, Avro and Protobuf.
               "web-logs"       a topic with a dash or dot in its name
+              "shop.*"         all topics with such a name, with the further column topic
               latest.users     the latest record of each key, without deleted keys
               iceberg.orders   a table of 'millrace table', from its Parquet files
               'prices.csv'     a local CSV, JSON or Parquet file
@@ -122,6 +124,9 @@ public final class SqlCommand extends CliCommand {
             if (!tables.isEmpty() && (watch || continuous.into != null)) {
                 throw CliException.usage(
                         "A query reads one snapshot of an Iceberg table, so it cannot have --watch or --into. Read the topic instead.");
+            }
+            if (continuous.into != null && query.tables().stream().anyMatch(TableUse::isPattern)) {
+                throw CliException.usage("--into cannot follow a pattern of topics. Run one query for each topic.");
             }
             if (continuous.submit) {
                 var pipeline = continuous.pipeline(query, PointOption.parse("--from", range.from));

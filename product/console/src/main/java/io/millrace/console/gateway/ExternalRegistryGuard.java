@@ -21,7 +21,7 @@ import org.apache.kafka.common.acl.AclOperation;
  * Applies a user's ACLs to the requests for an external registry, which sees only the console's login. It passes on only the reads that
  * the pages need.
  */
-record ExternalRegistryGuard(RegistryTransport registry, ClientAccess access) implements RegistryTransport {
+public record ExternalRegistryGuard(RegistryTransport registry, ClientAccess access) implements RegistryTransport {
     private static final Pattern OF_SUBJECT = Pattern.compile("/(?:subjects|config)/([^/?]+)(?:[/?].*)?");
     private static final Pattern OF_SCHEMA =
             Pattern.compile("/schemas/(ids|guids)/([\\w-]+)(/versions|/ids)?(?:\\?.*)?");

@@ -32,6 +32,9 @@ export const question = (name, body) => send(name, { method: 'POST', body: JSON.
  */
 export const searchRecords = query => send('records', { method: 'POST', body: JSON.stringify(query) });
 
+/** One step of a search in several topics. @param {object} request @returns {Promise<Found>} */
+export const findRecords = request => send('find', { method: 'POST', body: JSON.stringify(request) });
+
 /** @param {string} path @param {RequestInit} options */
 async function send(path, options) {
   await keepFresh(refreshToken => exchange('sso-renew', { method: 'POST', body: JSON.stringify({ refreshToken }) }));

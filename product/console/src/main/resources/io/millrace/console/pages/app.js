@@ -4,6 +4,7 @@ import { clients, changes } from './activity.js';
 import { broker, cluster } from './cluster.js';
 import { connectors } from './connectors.js';
 import { h, show, button } from './dom.js';
+import { find } from './find.js';
 import { flow } from './flow.js';
 import { reason } from './format.js';
 import { groups, group } from './groups.js';
@@ -20,11 +21,12 @@ import { topics } from './topics.js';
 
 const pages = new Map(Object.entries({
   overview, topics, topic, messages, schemas, subject, schema, groups, group, cluster, broker, clients, changes, access,
-  connectors, flow,
+  connectors, flow, find,
 }));
 /** The conditions of the pages that not every user can open. @type {Record<string, () => boolean>} */
 const OFFERED = {
   messages: () => mayOnSomeTopic('READ') || mayOnSomeTopic('WRITE'),
+  find: () => mayOnSomeTopic('READ'),
   cluster: () => mayOnCluster('DESCRIBE'),
   connectors: () => mayOnCluster('DESCRIBE'),
   clients: () => mayOnCluster('DESCRIBE'),

@@ -5,6 +5,7 @@ import { svg } from './dom.js';
 const PATHS = {
   overview: 'M3 3h6v8H3zM12 3h5v4h-5zM12 10h5v7h-5zM3 14h6v3H3z',
   flow: 'M2 8h4v4H2zM14 3h4v4h-4zM14 13h4v4h-4zM6 10c5 0 3-5 8-5M6 10c5 0 3 5 8 5',
+  find: 'M8.5 3a5.5 5.5 0 1 0 .01 0M12.5 12.5L17 17',
   topics: 'M3 4h14v4H3zM3 12h14v4H3zM7 4v4M11 4v4M7 12v4',
   messages: 'M3 4.5h14v11H3zM3 5l7 6 7-6',
   schemas: 'M7.5 3C4 3 7 10 3 10c4 0 1 7 4.5 7M12.5 3C16 3 13 10 17 10c-4 0-1 7-4.5 7',

@@ -61,7 +61,9 @@ export async function details(query, listed) {
   const decoders = ['keyDecoder', 'valueDecoder'].filter(name => query[name]).map(name => `&${name}=${query[name]}`).join('');
   const opened = dialog(`${topic}, partition ${record.partition}, offset ${record.offset}`,
     note(zonedTime(record.timestamp), ' · ', recordLink('Read from here', topic, record.partition, record.offset, decoders),
-      ' · ', recordLink('Read back from here', topic, record.partition, record.offset, `${decoders}&backwards=true`)),
+      ' · ', recordLink('Read back from here', topic, record.partition, record.offset, `${decoders}&backwards=true`),
+      record.key?.text && !record.key.cut
+        && [' · ', h('a', { href: `#/find?${new URLSearchParams({ by: 'key', wanted: record.key.text })}` }, 'Find this key in all topics')]),
     section('Key', record.key, topic), section('Value', record.value, topic),
     record.headers.length > 0 && table(record.headers, {
       Header: header => header.key,

@@ -29,6 +29,15 @@ public final class FetchedBatches {
     /** Receives each record, and returns false to stop after it. A record for which it throws stays unread. */
     public interface Visitor extends BatchMemory.RecordUse {
         boolean visit(int partition, Record entry);
+
+        /**
+         * Returns false to pass a batch without loading its records.
+         *
+         * @param batch from index 0. If it is whole, its checksum is right
+         */
+        default boolean wants(ByteBuffer batch) {
+            return true;
+        }
     }
 
     /** Fetches the batch with an offset, after a response had room only for its start. */
@@ -75,7 +84,7 @@ public final class FetchedBatches {
             } else if (at > 0) {
                 return;
             }
-            if (isVisible(start, ahead)) {
+            if (isVisible(start, ahead) && visitor.wants(start)) {
                 visit(start, whole);
             }
             if (stopped) {

@@ -97,10 +97,15 @@ public final class RecordPrinter implements BatchMemory.RecordUse {
      * @throws UncheckedIOException if the registry does not answer, or refuses a schema; or if the user's share of memory has no room
      */
     public ChargedBytes json(RecordFields fields, Map<String, ?> extra) {
+        return json(topic, fields, extra);
+    }
+
+    /** The same for a record of any topic. */
+    public ChargedBytes json(String ofTopic, RecordFields fields, Map<String, ?> extra) {
         DecodedBytes key = decode(RecordPart.KEY, fields);
         DecodedBytes value = embedsJson ? asJson(fields.value()) : decode(RecordPart.VALUE, fields);
         try {
-            return write(fields, key, value, extra);
+            return write(ofTopic, fields, key, value, extra);
         } catch (UncheckedIOException e) {
             if (e.getCause() instanceof OverBudgetException) {
                 throw e;
@@ -111,17 +116,21 @@ public final class RecordPrinter implements BatchMemory.RecordUse {
                     null,
                     "The decoded record cannot be written: "
                             + Objects.requireNonNull(e.getCause()).getMessage());
-            return write(fields, key == null ? null : bytes, value == null ? null : bytes, extra);
+            return write(ofTopic, fields, key == null ? null : bytes, value == null ? null : bytes, extra);
         }
     }
 
     private ChargedBytes write(
-            RecordFields fields, @Nullable DecodedBytes key, @Nullable DecodedBytes value, Map<String, ?> extra) {
+            String ofTopic,
+            RecordFields fields,
+            @Nullable DecodedBytes key,
+            @Nullable DecodedBytes value,
+            Map<String, ?> extra) {
         var out = new ChargedBytes(memory);
         try (JsonGenerator json =
                 JSON.createGenerator(hasSchema(key) || hasSchema(value) ? new LimitedOutput(out) : out)) {
             json.writeStartObject();
-            RecordText.writeFields(json, topic, fields, key, value);
+            RecordText.writeFields(json, ofTopic, fields, key, value);
             for (Map.Entry<String, ?> field : extra.entrySet()) {
                 json.writePOJOField(field.getKey(), field.getValue());
             }

@@ -8,6 +8,7 @@ import io.millrace.rest.RestRoute;
 import io.millrace.rest.RestService;
 import io.millrace.rest.RestSources;
 import io.millrace.rest.catalog.CatalogRoutes;
+import io.millrace.rest.find.FindRequest;
 import io.millrace.rest.otlp.OtlpLogsRequest;
 import io.millrace.rest.poll.RecordWatch;
 import io.millrace.rest.produce.RecordIntake;
@@ -66,6 +67,7 @@ public final class RouteTable {
             routes.add(new RestRoute("GET", "/v1/openapi.json", Set.of(), call -> call.blocking(RouteTable::openApi)));
             var watch = new RecordWatch(sources);
             routes.add(ReadRoutes.create(watch));
+            routes.addAll(FindRequest.routes(watch));
             routes.addAll(QueueRoutes.create(sources, watch));
             routes.addAll(CatalogRoutes.create());
         }

@@ -408,6 +408,7 @@ class ConsoleIT {
             List<String> pages = new ArrayList<>(List.of(
                     "topic/" + topic,
                     "group/late",
+                    "find?wanted=o-1",
                     "subject/" + topic + "-key",
                     "schema/1",
                     "broker/"

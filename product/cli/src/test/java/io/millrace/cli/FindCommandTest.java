@@ -180,6 +180,17 @@ class FindCommandTest {
         }
     }
 
+    /** The cleaner waits until a log's own files are flushed. Small appends may be only in the journal, which a large one bypasses. */
+    private static void flushSegments(String topic) throws Exception {
+        try (var producer = producer(Map.of())) {
+            for (int partition : List.of(0, 1)) {
+                var large = new ProducerRecord<>(topic, partition, Utils.utf8("large"), new byte[550_000]);
+                large.headers().add("traceparent", new byte[0]);
+                producer.send(large).get();
+            }
+        }
+    }
+
     private static List<ConsumerRecord<String, String>> consume(String... topics) throws Exception {
         List<TopicPartition> partitions = Stream.of(topics)
                 .flatMap(topic -> Stream.of(new TopicPartition(topic, 0), new TopicPartition(topic, 1)))
@@ -306,6 +317,7 @@ class FindCommandTest {
         // These records close the first segments, whose filters exist by now.
         generate(random, "none", 6, topics);
         generate(random, "lz4", 2, "gen.plain");
+        flushSegments("gen.compacted");
         admin.deleteRecords(Map.of(new TopicPartition("gen.plain", 0), RecordsToDelete.beforeOffset(1_234)))
                 .all()
                 .get();

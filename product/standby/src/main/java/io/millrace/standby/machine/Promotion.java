@@ -31,7 +31,8 @@ final class Promotion {
         boolean isForced = at.link.phase() == StandbyLink.Phase.FORCED;
         return Transactions.fenceOwn(
                 at,
-                () -> at.ownEnds(
+                () -> at.ownOffsets(
+                        Step.Bound.END,
                         CopyQueries.partitions(copies),
                         ends -> isForced ? truncate(at, copies, ends) : open(at, copies, ends)));
     }

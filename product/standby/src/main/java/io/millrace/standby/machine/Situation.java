@@ -88,11 +88,11 @@ final class Situation {
         return partitions.isEmpty() ? then.apply(Map.of()) : new Step.ReadOffsets(side, bound, partitions, then);
     }
 
-    /** Reads the ends of this cluster's partitions, and ends the round unless all are available. */
-    Step ownEnds(List<TopicPartition> partitions, Function<Map<TopicPartition, Long>, Step> then) {
+    /** Reads offsets of this cluster's partitions, and ends the round unless all are available. */
+    Step ownOffsets(Step.Bound bound, List<TopicPartition> partitions, Function<Map<TopicPartition, Long>, Step> then) {
         return offsets(
                 Step.Side.OWN,
-                Step.Bound.END,
+                bound,
                 partitions,
                 ends -> partitions.stream()
                         .filter(partition -> !ends.containsKey(partition))

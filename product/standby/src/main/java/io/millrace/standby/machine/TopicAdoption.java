@@ -30,14 +30,15 @@ record TopicAdoption(Situation at, Primary primary, Predicate<String> isSelected
 
     /**
      * A rewound topic stays stopped until no group is ahead of it, because its former consumers can commit offsets up to the truncation. An
-     * abandoned promotion also leaves stopped topics.
+     * abandoned promotion also leaves stopped topics. The limit is the last stable offset, because the primary may commit a transaction
+     * that this cluster had aborted.
      */
     private Step resume(Supplier<Step> then) {
         List<TopicImage> stopped = CopyQueries.marked(at.image(), mark -> mark.role() == CopyMark.Role.STOPPED);
         List<TopicPartition> partitions = CopyQueries.partitions(stopped);
         Supplier<Step> copy =
                 () -> at.mark(PairRules.remark(at.image(), CopyMark.Role.STOPPED, CopyMark.Role.COPY), then);
-        return at.ownEnds(partitions, ends -> GroupRewind.run(stopped, ends, copy));
+        return at.ownOffsets(Step.Bound.STABLE, partitions, ends -> GroupRewind.run(stopped, ends, copy));
     }
 
     private Step decide(boolean isFenced, Supplier<Step> then) {

@@ -8,6 +8,7 @@ import io.millrace.sql.QueryException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -38,7 +39,7 @@ final class MaskedValues {
     /** These words say nothing about a person, and often fill several fields of a record. */
     private static final Set<String> PLACEHOLDERS = Set.of("none", "null", "n/a", "unknown", "true", "false", "yes");
 
-    /** A field of the input that has the value of a masked one. */
+    /** A field of the input that has the value of a masked one, or another address under its name. */
     record Copy(JsonLeaf masked, JsonLeaf field) {}
 
     private final Set<String> masks;
@@ -71,11 +72,11 @@ final class MaskedValues {
                                 .limit(SEARCHED_MAX),
                         inMaskedObjects(fields).stream())
                 .toList();
+        SetMultimap<String, Copy> copies = otherAddresses(fields, masked.values());
         fields.addAll(passed);
         if (!searched.isEmpty()) {
             fields.addAll(JsonLeaf.namesOf(value));
         }
-        SetMultimap<String, Copy> copies = LinkedHashMultimap.create();
         for (JsonLeaf field : fields) {
             for (String text : readings(field.text())) {
                 Stream.concat(masked.get(text).stream().limit(SEARCHED_MAX), searched.stream())
@@ -85,6 +86,24 @@ final class MaskedValues {
             }
         }
         return copies;
+    }
+
+    /** Returns the addresses that have a masked name at another path. Other values may mean something else there, as product.name does. */
+    private SetMultimap<String, Copy> otherAddresses(List<JsonLeaf> fields, Collection<JsonLeaf> masked) {
+        SetMultimap<String, Copy> addresses = LinkedHashMultimap.create();
+        for (JsonLeaf field : fields) {
+            if (isAddress(field) && masks.contains(field.name()) && !isMasked(field.path())) {
+                Stream.concat(masked.stream(), named.stream().map(path -> new JsonLeaf(path, "", true)))
+                        .filter(mask -> mask.name().equals(field.name()))
+                        .findFirst()
+                        .ifPresent(mask -> addresses.put(field.text(), new Copy(mask, field)));
+            }
+        }
+        return addresses;
+    }
+
+    private static boolean isAddress(JsonLeaf field) {
+        return field.text().indexOf('@') > 0;
     }
 
     /** Leaves out a field that also occurs outside these objects, as do those of the old row in a change event. */
@@ -142,7 +161,7 @@ final class MaskedValues {
     /** Addresses, full names and long codes identify someone. Single words, amounts and times also recur within unrelated texts. */
     private static boolean isIdentifying(JsonLeaf secret) {
         String text = secret.text();
-        return text.indexOf('@') > 0
+        return isAddress(secret)
                 || (secret.isText()
                         && text.length() >= IDENTIFYING_LENGTH_MIN
                         && text.chars().anyMatch(c -> c == ' ' || Character.isDigit(c))
@@ -182,11 +201,15 @@ final class MaskedValues {
 
     private static QueryException refusal(Copy copy) {
         String field = SchemaJson.excerpt(String.join(".", copy.field().path()));
+        boolean isOtherAddress = isAddress(copy.field())
+                && copy.field().name().equals(copy.masked().name())
+                && !copy.field().text().equals(copy.masked().text());
         return new QueryException(
                 QueryException.Kind.BAD_VALUE,
                 "The query masks or changes "
                         + SchemaJson.excerpt(String.join(".", copy.masked().path())) + ", but " + field
-                        + " has the same value and would stay as it is. Mask that too, or select only the fields that may be copied. "
+                        + (isOtherAddress ? " has an address too" : " has the same value")
+                        + " and would stay as it is. Mask that too, or select only the fields that may be copied. "
                         + (copy.field().path().getFirst().equals(RowEncoding.VALUE)
                                 ? "To keep it, name it in the query, as in struct_update(value, a := value.a)"
                                 : "To keep it, select key, value and headers by their names instead of *"),

@@ -475,13 +475,14 @@ class EvaluatorsTest {
                 "{'email':'a@x','billing':{'email':'a@x'}}",
                 "{'email':'a@x','emailAddress':'A@X'}",
                 "{'email':'a@x','notes':[{'text':'Write to a@x'}]}",
-                "{'email':'a@x','billing':{'email':'shop@y'}}");
+                "{'email':'a@x','billing':{'email':'b@x'}}",
+                "{'email':'a@x','billing':{'shop':'shop@y'}}");
 
         new RecordEvaluator(lenient, query).run(records, this::send, letters::add);
-        expectLetters("0 FAILED", "1 FAILED", "2 FAILED");
+        expectLetters("0 FAILED", "1 FAILED", "2 FAILED", "3 FAILED");
         new WindowEvaluator(lenient, query)
                 .runWithoutFailing(RecordSource.of(records), 0, 1_000, this::send, letters::add);
-        expectLetters("0 FAILED", "1 FAILED", "2 FAILED");
+        expectLetters("0 FAILED", "1 FAILED", "2 FAILED", "3 FAILED");
 
         assertThat(sent).hasSize(2).allMatch(row -> row.contains("shop@y") && !row.contains("a@x"));
         assertThatThrownBy(() -> run(query.text(), records.subList(0, 1)))
@@ -523,6 +524,15 @@ class EvaluatorsTest {
                 .hasMessageContaining("has the same value");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"{'user':{'email':'m@x'}}", "{'email':'a@x','contacts':[{'email':'m@x'}]}"})
+    void maskStopsAtAnotherAddressUnderItsName(String value) {
+        var records = records("{'email':'b@x'}", value);
+        assertThatThrownBy(
+                        () -> run("SELECT struct_update(value, email := sha256(value.email)) AS value FROM t", records))
+                .hasMessageContaining(".email has an address too");
+    }
+
     @Test
     void maskStopsAtItsValueInHeadersThatAStarCopies() {
         var records = records("{'email':'a@x'}");
@@ -547,6 +557,9 @@ class EvaluatorsTest {
             value.* REPLACE (lower(value.email) AS email) => {'email':'A@x','billing':{'email':'A@x'}}
             struct_update(value, email := '*', login := value.login) AS value => {'email':'a@x','login':'a@x'}
             struct_update(value.after, email := '*') AS value => {'after':{'email':'a@x'},'before':{'email':'a@x'}}
+            value.* REPLACE (lower(value.email) AS email) => {'email':'A@x','shop':{'email':'b@y'}}
+            value.* EXCLUDE (email), value.shop.email AS shop_address => {'email':'a@x','shop':{'email':'b@y'}}
+            value.* EXCLUDE (email) => {'email':'a@x','notify':{'email':'weekly'}}
             value.* EXCLUDE (before) => {'before':{'email':'a@x','n':'ORD-12345'},'after':{'email':'a@x','n':'ORD-12345'}}
             value.* REPLACE (round(value.price * 1.19, 2) AS price) => {'price':129.99,'list_price':129.99}
             struct_update(value, price := value.price * 2) AS value => {'price':129.99,'list_price':129.99}

@@ -92,9 +92,10 @@ final class MaskedValues {
     private SetMultimap<String, Copy> otherAddresses(List<JsonLeaf> fields, Collection<JsonLeaf> masked) {
         SetMultimap<String, Copy> addresses = LinkedHashMultimap.create();
         for (JsonLeaf field : fields) {
-            if (isAddress(field) && masks.contains(field.name()) && !isMasked(field.path())) {
+            if (isAddress(field) && masks.contains(field.name()) && !named.contains(field.path())) {
                 Stream.concat(masked.stream(), named.stream().map(path -> new JsonLeaf(path, "", true)))
-                        .filter(mask -> mask.name().equals(field.name()))
+                        .filter(mask ->
+                                mask.name().equals(field.name()) && !mask.path().equals(field.path()))
                         .findFirst()
                         .ifPresent(mask -> addresses.put(field.text(), new Copy(mask, field)));
             }

@@ -191,7 +191,8 @@ public final class FindCommand extends AdminCommand {
         summary.gaps().forEach(this::warn);
         String extent = count(summary.topics(), "topic") + (topics.isEmpty() ? " that you may read" : "") + " (read "
                 + Amounts.bytes((double) summary.readBytes())
-                + (summary.skippedBytes() > 0 ? ", skipped " + Amounts.bytes((double) summary.skippedBytes()) : "") + ").";
+                + (summary.skippedBytes() > 0 ? ", skipped " + Amounts.bytes((double) summary.skippedBytes()) : "")
+                + ").";
         if (!last.isComplete()) {
             throw CliException.failed("The search is incomplete. It has found " + count(summary.matches(), "record")
                     + " in the rest of " + extent);

@@ -208,6 +208,26 @@ class ConsoleIT {
     }
 
     @Test
+    void findsTextHoweverItIsWrittenInTheTimelineAndInMessages() throws Exception {
+        JavaClients clients = new JavaClients(broker.bootstrap());
+        String topic = clients.createTopic("timeline", 1);
+        try (var producer = clients.producer()) {
+            for (String value : List.of("{\"name\":\"M\\u00fcller\"}", "MÜLLER", "Meier")) {
+                producer.send(new ProducerRecord<>(topic, value)).get();
+            }
+            browser.open(address + "#/find?topics=" + topic);
+            browser.enter("Find", "Müller ");
+            browser.press("Search");
+            browser.awaitText("2 records found in 1 topic.");
+
+            browser.open(address + "#/messages/" + topic + "?from=oldest&text=M%C3%BCller+");
+            browser.awaitText("2 found, 3 read");
+        } finally {
+            delete(topic);
+        }
+    }
+
+    @Test
     void resetsOffsetsOfGroup() throws Exception {
         JavaClients clients = new JavaClients(broker.bootstrap());
         String topic = clients.createTopic("read", 1);

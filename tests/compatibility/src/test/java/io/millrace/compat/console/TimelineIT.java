@@ -57,7 +57,12 @@ class TimelineIT {
         Prerequisite.command("chromium");
         int port = FreePort.next();
         try (var cluster = SecuredCluster.start(
-                        "TimelineIT", id -> Map.of("offsets.topic.num.partitions", "2", "console.listen", id == 0 ? Integer.toString(port) : "off"));
+                        "TimelineIT",
+                        id -> Map.of(
+                                "offsets.topic.num.partitions",
+                                "2",
+                                "console.listen",
+                                id == 0 ? Integer.toString(port) : "off"));
                 var browser = new Browser(profile)) {
             fill(cluster);
             browser.acceptAnyCertificate();

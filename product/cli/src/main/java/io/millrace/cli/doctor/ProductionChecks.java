@@ -1,6 +1,5 @@
 package io.millrace.cli.doctor;
 
-
 import com.google.common.collect.Maps;
 import io.millrace.api.admin.UserGroupsReport;
 import io.millrace.api.report.ActivityQuery.Subject;

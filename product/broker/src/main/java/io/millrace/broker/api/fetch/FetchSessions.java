@@ -81,8 +81,7 @@ public final class FetchSessions {
     }
 
     /** Returns null if there is no room for a new session. */
-    synchronized @Nullable FetchSession create(
-            List<FetchedPartition> partitions, boolean usesTopicIds, long nowMs) {
+    synchronized @Nullable FetchSession create(List<FetchedPartition> partitions, boolean usesTopicIds, long nowMs) {
         int size = partitions.size();
         if (size > PARTITIONS_MAX || (sessions.size() >= slots && !evict(size, nowMs))) {
             return null;

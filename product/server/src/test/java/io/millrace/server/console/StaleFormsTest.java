@@ -30,6 +30,7 @@ class StaleFormsTest {
             "sso-renew",
             "sso-revoke",
             "records",
+            "find",
             "produce",
             "create-topic",
             "add-acl",

@@ -211,10 +211,33 @@ class TableCommandsTest {
                                 "SELECT sum(ms) AS ms, bool_and(time = kafka_time) AS same, max(kafka_offset) AS last FROM iceberg.errors"))
                 .isEqualTo("{\"ms\":15.5,\"same\":true,\"last\":2}\n");
         assertThat(root.run(ExitCode.USAGE, "table create errors --topic logs --once"))
-                .contains("Give it again: --sql");
+                .contains("Give it again with --sql");
         assertThat(status("errors").path("state").asText()).isEqualTo("current");
         assertThat(root.run("table status errors")).contains("load_catalog");
         assertThat(root.run(ExitCode.NOT_FOUND, "sql", "FROM iceberg.none")).contains("Table 'none' does not exist");
+    }
+
+    @Test
+    void filesLackTheSaltOfAMask() throws IOException {
+        root.run("topic create people");
+        produce("people", "{'email':'ann@example.com'}");
+        root.run(create("masked") + " --once", "--sql", "SELECT sha256('pepper' || value.email) AS who FROM people");
+        try (Stream<Path> metadata = Files.list(files.resolve("masked/metadata"))) {
+            assertThat(metadata.filter(file -> file.toString().endsWith(".json")))
+                    .isNotEmpty()
+                    .allSatisfy(file -> assertThat(file).content().doesNotContain("pepper"));
+        }
+    }
+
+    @Test
+    void decodersCanChangeOnlyUntilTheFirstRow() throws IOException {
+        root.run("topic create keyed");
+        root.run(create("keyed") + " --once");
+        produce("keyed --key k", "{'n':1}");
+        root.run(create("keyed") + " --once --key-decoder hex");
+        assertThat(root.run(ExitCode.USAGE, create("keyed") + " --once")).contains("written with --key-decoder hex");
+        assertThat(root.run(create("keyed") + " --once --key-decoder hex --value-decoder auto"))
+                .contains("1 row(s)");
     }
 
     @Test
@@ -324,6 +347,7 @@ class TableCommandsTest {
     @Test
     void refusesToStartATableWhoseSchemasAreInAnotherRegistry() throws Exception {
         root.run("topic create foreign");
+        root.run(create("foreign") + " --once");
         root.run("produce foreign --format raw --file "
                 + Files.write(files.resolve("foreign.bin"), new byte[] {0, 0, 0, 3, 9, 2, 2}));
         assertThat(root.run(ExitCode.FAILED, create("foreign") + " --once"))

@@ -4,7 +4,15 @@ package io.millrace.tables;
 public final class TableKeys {
     public static final String NAME = "millrace.table";
     public static final String TOPIC = "millrace.topic";
-    public static final String QUERY = "millrace.query";
+
+    /** True for the rows of a query. Its text is not stored, because it can have the salt of a mask, which readers of the files must not see. */
+    public static final String HAS_QUERY = "millrace.has-query";
+
+    /** The options with which keys and values are decoded. */
+    public static final String DECODERS = "millrace.decoders";
+
+    /** The time between the commits of the last writer, or 0 if it ends by itself. */
+    public static final String INTERVAL_MS = "millrace.interval-ms";
 
     /** The process that has claimed the table last. A rollback does not change a property. */
     public static final String WRITER = "millrace.writer";

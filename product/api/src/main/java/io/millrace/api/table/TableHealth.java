@@ -12,7 +12,10 @@ import java.util.List;
  * @param problem a sentence; empty if the table needs no attention
  */
 public record TableHealth(String state, long lag, long lagMs, String problem) {
-    /** A table whose records wait and that has no commit for so long has no writer. A backlog that is being written is no problem. */
+    /**
+     * A table whose records wait and whose commit is so late has no writer. A backlog that is being written is no problem, and neither are
+     * records that wait for the next run of a job.
+     */
     private static final long SILENT_MS_MAX = 600_000;
 
     /** @param lags may have the rows of other groups */
@@ -28,7 +31,9 @@ public record TableHealth(String state, long lag, long lagMs, String problem) {
         if (!row.table().problem().isEmpty()) {
             return new TableHealth("failed", lag, lagMs, row.table().problem());
         }
-        if (lag > 0 && lagMs > SILENT_MS_MAX && nowMs - row.table().totals().committedMs() > SILENT_MS_MAX) {
+        long intervalMs = row.table().totals().intervalMs();
+        long silentMs = Math.min(lagMs, nowMs - row.table().totals().committedMs());
+        if (lag > 0 && intervalMs > 0 && silentMs - intervalMs > SILENT_MS_MAX) {
             return new TableHealth(
                     "stalled",
                     lag,

@@ -34,6 +34,7 @@ import io.millrace.tables.run.TableSpec;
 import io.millrace.tables.run.TableWriter;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -147,6 +148,9 @@ record TableRun(
                 options.name,
                 topic,
                 options.sql,
+                "--key-decoder %s --value-decoder %s"
+                        .formatted(options.keyDecoder.name(), options.valueDecoder.name())
+                        .toLowerCase(Locale.ROOT),
                 partitioning,
                 columns,
                 new TableSpec.Consent(options.history, options.deadLetters != null),

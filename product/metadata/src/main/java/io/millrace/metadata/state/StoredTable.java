@@ -34,9 +34,13 @@ public record StoredTable(
         }
     }
 
-    /** The contents of the current snapshot, and the records that are dead letters instead of rows. */
-    public record Totals(long rows, long files, long bytes, long deadLetters, long committedMs) {
-        public static final Totals NONE = new Totals(0, 0, 0, 0, 0);
+    /**
+     * The contents of the current snapshot, and the records that are dead letters instead of rows.
+     *
+     * @param intervalMs the time between the commits of the last writer, or 0 if it ends by itself
+     */
+    public record Totals(long rows, long files, long bytes, long deadLetters, long committedMs, long intervalMs) {
+        public static final Totals NONE = new Totals(0, 0, 0, 0, 0, 0);
     }
 
     public boolean hasCommit() {

@@ -73,7 +73,8 @@ public final class CatalogEntry {
                 PropertyUtil.propertyAsLong(summary, SnapshotSummary.TOTAL_DATA_FILES_PROP, 0),
                 PropertyUtil.propertyAsLong(summary, SnapshotSummary.TOTAL_FILE_SIZE_PROP, 0),
                 table.propertyAsLong(TableKeys.DEAD_LETTERS, 0),
-                current == null ? 0 : current.timestampMillis());
+                current == null ? 0 : current.timestampMillis(),
+                table.propertyAsLong(TableKeys.INTERVAL_MS, 0));
         put(
                 place,
                 metadataLocation,

@@ -52,6 +52,9 @@ public final class ClusterCatalog implements TableCatalog {
                                     : ", in the catalogue " + known.place().catalog())
                             + ". Give the options with which it was created, or choose another name.");
                 });
+        if (current().isPresent() && text(OWNER).isPresent()) {
+            requireOwner(); // the new owner may have deleted the metadata file that this cluster knows
+        }
         return current().or(() -> text(LATEST)).map(this::read);
     }
 

@@ -43,7 +43,7 @@ final class ServedMetadata {
             throw new UncheckedIOException("Cannot compress in memory", e);
         }
         throw TableException.stopped(
-                "The schema, the query and the offsets of the table are too large for the cluster's catalogue."
+                "The schema and the offsets of the table are too large for the cluster's catalogue."
                         + " Use an outside one with --catalog.");
     }
 

@@ -40,7 +40,6 @@ final class FieldSample {
     private final Map<String, FieldSample> fields = new LinkedHashMap<>();
     private @Nullable FieldSample element;
     private @Nullable Type declared;
-    private boolean isChosenByUser;
     private boolean hasFractions;
     private boolean hasLargeIntegers;
     private boolean exceedsDouble;
@@ -124,21 +123,29 @@ final class FieldSample {
     }
 
     /** @param type its structs have the names of the fields, and its ids mean nothing */
-    void declare(Type type, boolean byUser) {
-        Type before = declared;
-        if (isChosenByUser && !(type.isStructType() && before != null && before.isStructType())) {
-            return;
-        }
-        isChosenByUser |= byUser;
-        declared = before == null || byUser ? type : common(before, type);
+    void declare(Type type) {
+        declared = declared == null ? type : common(declared, type);
         switch (type) {
             case Types.StructType struct ->
-                struct.fields()
-                        .forEach(each -> field(each.name()).ifPresent(field -> field.declare(each.type(), byUser)));
-            case Types.ListType list -> element().declare(list.elementType(), byUser);
-            case Types.MapType map -> element().declare(map.valueType(), byUser);
+                struct.fields().forEach(each -> field(each.name()).ifPresent(field -> field.declare(each.type())));
+            case Types.ListType list -> element().declare(list.elementType());
+            case Types.MapType map -> element().declare(map.valueType());
             default -> {}
         }
+    }
+
+    /** Replaces the type of the sampled fields that have this path within this one. */
+    void choose(String path, Type type) {
+        if (element != null) {
+            element.choose(path, type);
+        }
+        fields.forEach((name, field) -> {
+            if (path.startsWith(name + '.')) {
+                field.choose(path.substring(name.length() + 1), type);
+            } else if (path.equals(name)) {
+                field.declared = type;
+            }
+        });
     }
 
     /** The type for the values of two versions of a schema. */

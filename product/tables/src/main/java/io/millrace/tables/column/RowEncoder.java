@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.google.common.base.Ascii;
-import com.google.common.base.Splitter;
 import io.millrace.formats.ByteText;
 import io.millrace.formats.schema.UnpairedSurrogates;
 import io.millrace.tables.TableException;
@@ -35,6 +34,7 @@ public final class RowEncoder {
 
     private final VerbatimCheck verbatim = new VerbatimCheck();
     private final Map<Integer, FieldSample> samples = new HashMap<>();
+    private final Map<String, Type> chosen = new HashMap<>();
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
 
     /** The steps to the value that is being written, and the fields of its record that have no column. */
@@ -278,13 +278,30 @@ public final class RowEncoder {
      */
     public void declare(Type type) {
         wantsValueColumn |= !type.isStructType() && !type.isMapType();
-        declare(row, type, false);
+        declare(row, type);
+    }
+
+    private void declare(ColumnTree column, Type type) {
+        if (column.type.isStructType() && type instanceof Types.StructType struct) {
+            for (Types.NestedField field : struct.fields()) {
+                ColumnTree known = column.fields.get(field.name());
+                if (known == null) {
+                    sample(column.id).field(field.name()).ifPresent(sample -> sample.declare(field.type()));
+                } else {
+                    declare(known, field.type());
+                }
+            }
+        } else if (column.type.isListType() && type instanceof Types.ListType list) {
+            declare(column.element(), list.elementType());
+        } else if (column.type.isMapType() && type instanceof Types.MapType map) {
+            declare(column.element(), map.valueType());
+        }
     }
 
     /**
-     * Gives a field the type that the user has chosen, at the next {@link #grow}.
+     * Gives a field the type that the user has chosen, at the next {@link #grow}. A path with dots waits for its first value, because only
+     * that shows whether a dot is part of a name, or a step into an object or into a list of objects.
      *
-     * @param field with dots between the names of nested fields
      * @throws TableException if its column has another type
      */
     public void choose(String field, Type type) {
@@ -292,35 +309,35 @@ public final class RowEncoder {
             wantsValueColumn = true;
             return;
         }
-        Type outer = type;
-        for (String name : Splitter.on('.').splitToList(field).reversed()) {
-            outer = Types.StructType.of(Types.NestedField.optional(0, name, outer));
+        if (!field.contains(".") && !row.fields.containsKey(field)) {
+            var _ = sample(ColumnTree.ROOT).field(field);
         }
-        declare(row, outer, true);
+        chosen.put(field, type);
+        choose(row, field, type);
     }
 
-    private void declare(ColumnTree column, Type type, boolean byUser) {
-        if (column.type.isStructType() && type instanceof Types.StructType struct) {
-            for (Types.NestedField field : struct.fields()) {
-                ColumnTree known = column.fields.get(field.name());
-                if (known == null) {
-                    sample(column.id).field(field.name()).ifPresent(sample -> sample.declare(field.type(), byUser));
-                } else {
-                    declare(known, field.type(), byUser);
-                }
+    private void choose(ColumnTree column, String field, Type type) {
+        if (column.type.isListType() || column.type.isMapType()) {
+            choose(column.element(), field, type);
+        }
+        column.fields.forEach((name, inner) -> {
+            if (field.startsWith(name + '.')) {
+                choose(inner, field.substring(name.length() + 1), type);
+            } else if (field.equals(name) && !inner.type.equals(type)) {
+                throw TableException.invalid(
+                        "The column " + inner.name + " has the type " + inner.type
+                                + ", and a column keeps its type. Leave out its --column, or create a table with another name.");
             }
-        } else if (column.type.isListType() && type instanceof Types.ListType list) {
-            declare(column.element(), list.elementType(), byUser);
-        } else if (column.type.isMapType() && type instanceof Types.MapType map) {
-            declare(column.element(), map.valueType(), byUser);
-        } else if (byUser && !column.type.equals(type)) {
-            throw TableException.invalid("The column " + column.name + " has the type " + column.type
-                    + ", and a column keeps its type. Leave out its --column, or create a table with another name.");
+        });
+        FieldSample sample = samples.get(column.id);
+        if (sample != null) {
+            sample.choose(field, type);
         }
     }
 
     /** Adds the columns for the sample, and starts a new one. Lines that were written before stay valid. */
     public void grow() {
+        chosen.forEach((field, type) -> choose(row, field, type));
         boolean addsValueColumn =
                 !hasValueColumn() && (wantsValueColumn || (row.fields.isEmpty() && sampledOthers > sampledObjects));
         if (addsValueColumn || !samples.isEmpty()) {

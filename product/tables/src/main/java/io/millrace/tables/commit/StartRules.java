@@ -30,7 +30,7 @@ public record StartRules(
     public TableProgress resume(TableProgress table, boolean acceptsLoss) {
         Map<Integer, TableProgress.Mark> marks = new HashMap<>(table.marks());
         if (!marks.isEmpty() && !isSameTopic(table)) {
-            if (!acceptsLoss) {
+            if (!acceptsLoss && marks.values().stream().anyMatch(mark -> mark.next() > 0)) {
                 throw TableException.stopped(
                         "The topic '" + topic + "' is not the one whose records the table has: it was created again, or"
                                 + " belongs to another cluster. Create a table with another name. To add all its records to this one, "
@@ -39,6 +39,10 @@ public record StartRules(
             marks.clear();
         }
         marks.forEach(this::requireSameLog);
+        if (marks.isEmpty()
+                && starts.equals(ends)) { // no commit will follow until records come, and retention may be faster
+            starts.forEach((partition, start) -> marks.put(partition, TableProgress.Mark.at(start)));
+        }
         if (!marks.isEmpty()) {
             starts.forEach((partition, start) -> {
                 long next = marks.computeIfAbsent(partition, _ -> TableProgress.Mark.at(0))

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The part of a topic that a snapshot has.
  *
- * @param marks by partition. Empty before the first records are committed
+ * @param marks by partition. Empty before the first commit of a topic that had records at the start
  * @param deadLetters the records within that part that are dead letters instead of rows
  */
 public record TableProgress(String clusterId, String topicId, Map<Integer, Mark> marks, long deadLetters) {
@@ -50,6 +50,10 @@ public record TableProgress(String clusterId, String topicId, Map<Integer, Mark>
         public Mark movedTo(long offset) {
             return new Mark(offset, last, checksum);
         }
+    }
+
+    public boolean hasLastRecord() {
+        return marks.values().stream().anyMatch(mark -> mark.last() >= 0);
     }
 
     /** Takes the newest snapshot of Millrace on the main branch, which follows a rollback. If another tool has expired all, the properties remain. */

@@ -121,7 +121,7 @@ final class RowBatch implements AutoCloseable {
     /** With the wrong registry or decoder, a new table would turn its whole topic into dead letters. */
     private void requireDecodable() {
         if (!conversion.acceptsUndecodable()
-                && commits.progress().marks().isEmpty()
+                && !commits.progress().hasLastRecord()
                 && !chunk.isEmpty()
                 && spool.isEmpty()
                 && letters.stream()

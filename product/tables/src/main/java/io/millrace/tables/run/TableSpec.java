@@ -15,6 +15,7 @@ import org.apache.iceberg.types.Type;
  * What the user has asked of a table.
  *
  * @param sql empty for all records and fields
+ * @param decoders the options that name the decoders of keys and values
  * @param partitioning empty for that of the existing table, or else by day
  * @param columns the types that the user has chosen, by the path of the field
  */
@@ -22,6 +23,7 @@ public record TableSpec(
         String name,
         String topic,
         String sql,
+        String decoders,
         Optional<TimePartitioning> partitioning,
         Map<String, Type> columns,
         Consent consent,
@@ -44,7 +46,7 @@ public record TableSpec(
 
     /** The properties of a new table. Appends merge manifests, and the catalogue forgets old metadata files. */
     Map<String, String> firstProperties() {
-        Map<String, String> properties = new HashMap<>(properties());
+        Map<String, String> properties = new HashMap<>(properties(false));
         properties.put(TableProperties.FORMAT_VERSION, "2");
         properties.put(TableProperties.MANIFEST_MIN_MERGE_COUNT, "20");
         properties.put(TableProperties.METADATA_PREVIOUS_VERSIONS_MAX, "10");
@@ -52,10 +54,14 @@ public record TableSpec(
         return properties;
     }
 
-    Map<String, String> properties() {
-        return sql.isEmpty()
-                ? Map.of(TableKeys.NAME, name, TableKeys.TOPIC, topic)
-                : Map.of(TableKeys.NAME, name, TableKeys.TOPIC, topic, TableKeys.QUERY, sql);
+    /** @param isOnce whether the writer ends by itself */
+    Map<String, String> properties(boolean isOnce) {
+        return Map.of(
+                TableKeys.NAME, name,
+                TableKeys.TOPIC, topic,
+                TableKeys.HAS_QUERY, String.valueOf(!sql.isEmpty()),
+                TableKeys.DECODERS, decoders,
+                TableKeys.INTERVAL_MS, Long.toString(isOnce ? 0 : upkeep.intervalMs()));
     }
 
     /** A query can change, but a forgotten one would add the fields that it masks. */
@@ -65,12 +71,17 @@ public record TableSpec(
                     "There is another table in " + table.location() + ", which Millrace has not written as " + name
                             + " from the topic '" + topic + "'. Choose another name or --location.");
         }
-        String query = table.property(TableKeys.QUERY, "");
-        if (query.isEmpty() != sql.isEmpty()) {
+        if (table.propertyAsBoolean(TableKeys.HAS_QUERY, false) == sql.isEmpty()) {
             throw TableException.invalid("The table " + name
-                    + (query.isEmpty()
-                            ? " was created without --sql. Leave it out, or choose another name."
-                            : " has the rows of a query. Give it again: --sql " + UntrustedText.shellWord(query)));
+                    + (sql.isEmpty()
+                            ? " has the rows of a query. Give it again with --sql."
+                            : " was created without --sql. Leave it out, or choose another name."));
+        }
+        String former = table.property(TableKeys.DECODERS, decoders);
+        if (!former.equals(decoders) && table.propertyAsLong(TableKeys.ROWS, 0) > 0) {
+            throw TableException.invalid("The table " + name + " was written with " + UntrustedText.oneLine(former)
+                    + ". With other decoders, equal keys or values would differ between its rows. Give those options, or"
+                    + " choose another name.");
         }
         Optional<TimePartitioning> present = TimePartitioning.of(table.spec());
         if (partitioning.isPresent() && !partitioning.equals(present)) {

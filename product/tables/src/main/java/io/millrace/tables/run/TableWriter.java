@@ -195,7 +195,7 @@ public final class TableWriter {
     private boolean follow(LetterProducer letters, boolean isOnce, boolean acceptsLoss) {
         SourceTopic.State topic = source.describe();
         StartRules rules = start(topic, acceptsLoss);
-        claim(rules, acceptsLoss);
+        claim(rules, isOnce, acceptsLoss);
         Map<Integer, TableProgress.Mark> marks =
                 new HashMap<>(commits.progress().marks());
         rules.starts().forEach((partition, offset) -> marks.putIfAbsent(partition, TableProgress.Mark.at(offset)));
@@ -240,14 +240,14 @@ public final class TableWriter {
         }
     }
 
-    private void claim(StartRules rules, boolean acceptsLoss) {
+    private void claim(StartRules rules, boolean isOnce, boolean acceptsLoss) {
         boolean isFirst = !commits.hasClaimed();
         if (!commits.exists()) {
             Schema schema = RecordColumns.schema();
             commits.create(
                     schema, spec.partitioning().orElse(TimePartitioning.DAY).spec(schema), spec.firstProperties());
         }
-        commits.claim(rules.resume(TableProgress.of(commits.current()), acceptsLoss), spec.properties());
+        commits.claim(rules.resume(TableProgress.of(commits.current()), acceptsLoss), spec.properties(isOnce));
         if (isFirst) {
             tools.user()
                     .accept("Writing '" + spec.topic() + "' into the table " + spec.name() + " in "

@@ -46,6 +46,16 @@ class StartRulesTest {
     }
 
     @Test
+    void tableOfAnEmptyTopicNoticesThatItsFirstRecordsAreGone() {
+        TableProgress empty = topic("primary", "id", 0, 0, Map.of()).resume(TableProgress.NONE, false);
+        assertThatThrownBy(() -> topic("primary", "id", 5, 9, Map.of()).resume(empty, false))
+                .hasMessageContaining("Offsets 0 to 4 of t-0");
+        assertThat(topic("primary", "id", 0, 9, Map.of()).resume(empty, false)).isEqualTo(empty);
+        assertThat(topic("primary", "new", 0, 9, Map.of()).resume(empty, false).topicId())
+                .isEqualTo("new");
+    }
+
+    @Test
     void stopsAtARecreatedTopicEvenWithTheSameRecords() {
         StartRules rules = topic("primary", "new", 0, 20, SAME);
         assertThatThrownBy(() -> rules.resume(TABLE, false)).hasMessageContaining("created again");

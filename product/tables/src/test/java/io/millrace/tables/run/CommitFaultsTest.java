@@ -185,6 +185,9 @@ class CommitFaultsTest {
         assertThatThrownBy(() -> first.maintenance(-1, 0).sweep()).hasMessageContaining("The cluster b has taken over");
         assertThat(table.fileNames()).containsAll(files);
         assertThat(table.select("b", "kafka_offset")).containsExactly("0", "1", "2", "3");
+
+        Files.delete(Path.of(URI.create(table.entryOf("a").orElseThrow().metadataLocation())));
+        assertThatThrownBy(() -> table.new Writer("a").start()).hasMessageContaining("The cluster b has taken over");
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.iceberg.expressions.Expressions;
+import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
@@ -174,6 +175,21 @@ class RowTypesTest {
                 .containsExactly("7 1769860800123456 1.0 1.50 5C78");
         assertThat(reasons()).hasSize(2);
         writer.columns = Map.of("id", Types.StringType.get());
+        assertThatThrownBy(() -> writer.append("{}")).hasMessageContaining("keeps its type");
+    }
+
+    @Test
+    void chosenPathsReachIntoListsAndMatchNamesWithDots() {
+        Type whole = Types.LongType.get();
+        writer.columns = Map.of("items.n", whole, "items.later", whole, "http.status", whole, "unseen", whole);
+        writer.append("{'items':[{'n':1}],'http.status':200}");
+        writer.append("{'items':[{'n':2,'later':3}]}");
+        assertThat(reasons()).isEmpty();
+        assertThat(select("concat_ws(' ', items[1].n, items[1].later, http_status)"))
+                .containsExactly("1 200", "2 3");
+        assertThat(type("http")).isEqualTo("null");
+        assertThat(type("unseen")).isEqualTo("long");
+        writer.columns = Map.of("items.n", Types.StringType.get());
         assertThatThrownBy(() -> writer.append("{}")).hasMessageContaining("keeps its type");
     }
 

@@ -99,6 +99,7 @@ final class TestTable {
                     "t",
                     "t",
                     "",
+                    "",
                     Optional.empty(),
                     Map.of(),
                     new TableSpec.Consent(false, false),
@@ -110,7 +111,7 @@ final class TestTable {
                         spec.firstProperties());
             }
             TableProgress found = TableProgress.of(commits.current());
-            commits.claim(new TableProgress("c", "id", found.marks(), found.deadLetters()), spec.properties());
+            commits.claim(new TableProgress("c", "id", found.marks(), found.deadLetters()), spec.properties(false));
             return this;
         }
 

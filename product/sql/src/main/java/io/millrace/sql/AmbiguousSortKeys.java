@@ -13,12 +13,13 @@ final class AmbiguousSortKeys {
     private AmbiguousSortKeys() {}
 
     static Stream<String> problems(Query query, List<TopicTable> tables) {
+        boolean hasTopicColumn = query.tables().stream().anyMatch(TableUse::isPattern);
         return query.tree().findParents("select_list").stream()
                 .flatMap(select -> select.path("modifiers").findValues("column_names").stream()
                         .filter(path -> path.size() == 1)
                         .map(path -> lower(path.path(0)))
-                        .filter(name ->
-                                COLUMNS.contains(name) && namesOnlyField(name, select.path("select_list"), tables))
+                        .filter(name -> COLUMNS.contains(name) || (hasTopicColumn && name.equals("topic")))
+                        .filter(name -> namesOnlyField(name, select.path("select_list"), tables))
                         .map(name -> "In ORDER BY and DISTINCT ON, " + name + " means the record's " + name
                                 + ", not the selected field. Write the field's path, such as value." + name
                                 + ", or TOPIC." + name + " for the record's."));

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -59,7 +60,10 @@ final class PartReader {
     private final Decoding chosen;
     private final Shape shape;
     private final boolean infersTypes;
-    private final SeenSchemas seen = new SeenSchemas();
+
+    /** The topics of a pattern can have unrelated schemas of the same name, which must not give each other defaults. */
+    private final Map<String, SeenSchemas> seenByTopic = new ConcurrentHashMap<>();
+
     private int widenings;
 
     /** @param use if it does not use this part, the reader gives all fields under their own names, and infers nothing */
@@ -99,7 +103,7 @@ final class PartReader {
 
     /** Changes whenever records that were read earlier may have got further defaults. */
     int schemaChanges() {
-        return seen.changes();
+        return seenByTopic.values().stream().mapToInt(SeenSchemas::changes).sum();
     }
 
     boolean examinesTexts() {
@@ -113,7 +117,10 @@ final class PartReader {
     /** Returns the paths of the fields that the query reads, but that no record has, and no schema of a record declares. */
     synchronized List<String> missingFields(FieldRoles roles) {
         List<String> paths = new ArrayList<>();
-        shape.findMissingFields(seen.types(), roles, paths::add);
+        List<DeclaredType> types = seenByTopic.values().stream()
+                .flatMap(seen -> seen.types().stream())
+                .toList();
+        shape.findMissingFields(types, roles, paths::add);
         return paths;
     }
 
@@ -234,14 +241,15 @@ final class PartReader {
         if (schemas == null || schema == null || id == null) {
             return SeenSchemas.Version.NONE;
         }
+        SeenSchemas seen = seenByTopic.computeIfAbsent(source, _ -> new SeenSchemas());
         if (schema.type() != SchemaType.JSON && !seen.has(id, decoded.message())) {
-            addLatestVersion(schemas, source, schema.recordName(schema.messageIndexes(decoded.message())));
+            addLatestVersion(seen, schemas, source, schema.recordName(schema.messageIndexes(decoded.message())));
         }
         return seen.add(id, schema, decoded.message());
     }
 
     /** The records may all be older than a field. The three subjects are those of the usual naming strategies. */
-    private void addLatestVersion(SchemaCache schemas, String source, Optional<String> recordName)
+    private void addLatestVersion(SeenSchemas seen, SchemaCache schemas, String source, Optional<String> recordName)
             throws IOException, InvalidSchemaException {
         if (recordName.isEmpty()) {
             return;

@@ -416,6 +416,91 @@ class FindCommandTest {
         assertThat(commands.run("find --key a --topic jobs")).contains("again").doesNotContain("dead letter");
     }
 
+    private static void sendLetter(String topic, long timeMs, String prefix, String... headers) {
+        var letter = new ProducerRecord<byte[], byte[]>(topic, 0, timeMs, null, null);
+        for (String header : headers) {
+            String[] parts = header.split("=", 2);
+            letter.headers().add(parts[0].startsWith("_") ? parts[0] : prefix + parts[0], Utils.utf8(parts[1]));
+        }
+        try (var producer = producer(Map.of())) {
+            var _ = producer.send(letter);
+        }
+    }
+
+    @Test
+    void doesNotTakeALetterThatWasSentAgainForAnotherLetter() {
+        send("tasks", "task-a:first");
+        commands.run("topic create tasks.retry");
+        commands.run("queue create sorting --topic tasks");
+        commands.run("consume tasks --share sorting --reject --count 1");
+        eventually(() ->
+                assertThat(commands.run("find --key task-a --topic tasks")).contains("dlq.sorting-0@0"));
+        commands.run("replay dlq.sorting --into tasks");
+        commands.run("replay dlq.sorting --into tasks.retry");
+
+        assertThat(commands.run("find --key task-a --topic tasks*"))
+                .contains("tasks-0@1", "tasks.retry-0@0", "Found 3 records")
+                .containsOnlyOnce("dead letter for")
+                .containsOnlyOnce("given up by sorting:");
+    }
+
+    @Test
+    void linksLettersWithoutATopicIdOnlyToRecordsOfTheirTime() {
+        try (var producer = producer(Map.of())) {
+            var _ = producer.send(new ProducerRecord<>("again", 0, NOW_MS, Utils.utf8("k"), Utils.utf8("v")));
+        }
+        for (long ageMs : List.of(0L, 1_000L)) {
+            sendLetter(
+                    "dlq.again",
+                    NOW_MS + 5,
+                    "__dlq.errors.",
+                    "topic=again",
+                    "partition=0",
+                    "offset=0",
+                    "group=query" + ageMs,
+                    "timestamp=" + (NOW_MS - ageMs));
+            sendLetter(
+                    "a.letters",
+                    NOW_MS - ageMs,
+                    "__connect.errors.",
+                    "__dlq.errors.topic=other",
+                    "__dlq.errors.partition=0",
+                    "__dlq.errors.offset=7",
+                    "topic=again",
+                    "partition=0",
+                    "offset=0",
+                    "connector.name=sink" + ageMs);
+        }
+        commands.run("config set errors.deadletterqueue.group.enable=true --topic a.letters");
+
+        List<TimelineEntry> timeline = search(query("", "k", "", "again")).entries();
+        assertThat(timeline).map(TimelineEntry::topic).containsExactly("again", "a.letters", "dlq.again");
+        assertThat(timeline.getFirst().deadLetters())
+                .map(TimelineEntry.Letter::group)
+                .containsExactly("connect-sink0", "query0");
+    }
+
+    @Test
+    void findsATraceHeaderThatIsAJsonString() {
+        sendLetter("quoted", NOW_MS, "", "traceparent=\"00-" + trace(1) + "-00f067aa0ba902b7-01\"");
+
+        assertThat(search(query("", "", trace(1), "quoted")).entries()).hasSize(1);
+    }
+
+    @Test
+    void namesAShortKeyOfAnUnknownSchemaAlsoWithFilters() {
+        try (var producer = producer(Map.of())) {
+            byte[] avro90210 = HexFormat.of().parseHex("000000004dc4810b");
+            var _ = producer.send(new ProducerRecord<>("short", avro90210, new byte[50_000]));
+        }
+
+        assertThat(search(query("", "90211", "", "short")).isComplete()).isTrue();
+        assertThat(search(query("", "90211", "", "short")).summary().skippedBytes())
+                .isPositive();
+        assertThat(commands.run(ExitCode.FAILED, "find --key 90210 --topic short"))
+                .contains("Not searched: short-0 (offset 0). Schema 77 is not in the registry");
+    }
+
     @Test
     void onlyAMatchWaitsForAnOpenTransaction() {
         send("open", "a:before");
@@ -502,6 +587,8 @@ class FindCommandTest {
 
         assertThat(commands.run(ExitCode.USAGE, "find", " ")).contains("Name what to find");
         assertThat(commands.run(ExitCode.USAGE, "find x --latest")).contains("needs a key");
+        assertThat(commands.run(ExitCode.USAGE, "find --key k --latest --where value.n==1"))
+                .contains("outdated record");
         assertThat(commands.run(ExitCode.USAGE, "find --trace 4711")).contains("32 hex digits");
         assertThat(commands.run(ExitCode.USAGE, "find x --topic (a|b)")).contains("stands for any text");
         assertThat(commands.run(ExitCode.USAGE, "find x --topic __consumer_offsets"))
@@ -543,6 +630,24 @@ class FindCommandTest {
                             .statusCode())
                     .isEqualTo(404);
         }
+    }
+
+    @Test
+    void sqlKeepsTheSchemasOfTheTopicsOfAPatternApart() throws IOException {
+        String schema = "{'type':'record','name':'Value','fields':[{'name':'topic','type':'string'}%s]}";
+        String status = ",{'name':'status','type':'string','default':'paid'}";
+        commands.run(
+                "schema register apart.a-value " + file(schema.formatted("").replace('\'', '"')));
+        commands.run(
+                "schema register apart.b-value " + file(schema.formatted(status).replace('\'', '"')));
+        commands.run("produce apart.a --schema apart.a-value --file " + file("{\"topic\":\"z\"}"));
+        commands.run("produce apart.b --schema apart.b-value --file " + file("{\"topic\":\"a\",\"status\":\"open\"}"));
+
+        assertThat(commands.run("sql --json", "SELECT value.status FROM \"apart.*\" ORDER BY topic")
+                        .lines())
+                .containsExactly("{\"status\":null}", "{\"status\":\"open\"}");
+        assertThat(commands.run(ExitCode.USAGE, "sql", "SELECT value.topic FROM \"apart.*\" ORDER BY topic"))
+                .contains("not the selected field");
     }
 
     @Test

@@ -167,10 +167,10 @@ final class SearchProgress {
     private void keep(List<FoundRecord> found, long omittedByLeaders) {
         boolean isMatching = phase == Phase.MATCH;
         var newest = isMatching ? NewestRecords.of(query) : new NewestRecords(FindQuery.LIMIT_MAX, false);
+        var links = new DeadLetterLinks(scope, records);
         (isMatching ? records : letters).forEach(newest::add);
         found.stream()
-                .filter(each ->
-                        isMatching || each.origin().filter(scope::isCurrent).isPresent())
+                .filter(each -> isMatching || links.origin(each).isPresent())
                 .forEach(newest::add);
         long dropped = omittedByLeaders + newest.omitted();
         if (isMatching) {

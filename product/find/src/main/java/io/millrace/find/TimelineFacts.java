@@ -1,7 +1,6 @@
 package io.millrace.find;
 
 import io.millrace.api.find.TimelineEntry;
-import io.millrace.api.queues.DeadLetterOrigin;
 import io.millrace.api.report.ActivityReport;
 import io.millrace.api.report.ActivityRows.LagRow;
 import io.millrace.find.scan.FoundRecord;
@@ -11,7 +10,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
@@ -22,6 +20,7 @@ final class TimelineFacts {
     private static final int GROUPS_MAX = 50;
 
     private final TopicScope scope;
+    private final DeadLetterLinks links;
     private final Consumer<String> notes;
     private final Map<TopicPartition, List<LagRow>> positions;
     private final Map<FoundRecord.Position, List<TimelineEntry.Letter>> letters = new HashMap<>();
@@ -29,12 +28,13 @@ final class TimelineFacts {
     /** @param lag the positions of the groups that the user may describe */
     TimelineFacts(TopicScope scope, List<FoundRecord> timeline, ActivityReport<LagRow> lag, Consumer<String> notes) {
         this.scope = scope;
+        this.links = new DeadLetterLinks(scope, timeline);
         this.notes = notes;
         this.positions = lag.rows().stream()
                 .sorted(Comparator.comparing(LagRow::group))
                 .collect(Collectors.groupingBy(row -> new TopicPartition(row.topic(), row.partition())));
         for (FoundRecord each : timeline) {
-            origin(each)
+            links.origin(each)
                     .ifPresent(
                             origin -> letters.computeIfAbsent(FoundRecord.Position.of(origin), _ -> new ArrayList<>())
                                     .add(new TimelineEntry.Letter(
@@ -47,10 +47,6 @@ final class TimelineFacts {
         if (lag.truncated()) {
             notes.accept("Groups can be missing, because the cluster has more positions than one report holds.");
         }
-    }
-
-    private Optional<DeadLetterOrigin> origin(FoundRecord letter) {
-        return letter.origin().filter(scope::isCurrent);
     }
 
     TimelineEntry entry(FoundRecord found) {
@@ -74,7 +70,7 @@ final class TimelineFacts {
                 found.content(),
                 groups,
                 letters.getOrDefault(found.position(), List.of()),
-                origin(found)
+                links.origin(found)
                         .map(origin -> new TimelineEntry.Letter(
                                 origin.group(), origin.topic(), origin.partition(), origin.offset())));
     }

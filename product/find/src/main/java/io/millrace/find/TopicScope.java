@@ -100,7 +100,7 @@ final class TopicScope {
         return patterns.stream().anyMatch(pattern -> pattern.matches(topic));
     }
 
-    private boolean hasLetters(String topic) {
+    boolean hasLetters(String topic) {
         return TopicPattern.ALL.matches(topic)
                 && (topic.startsWith(LETTER_PREFIX)
                         || Boolean.parseBoolean(config(ConfigResource.Type.TOPIC, topic)

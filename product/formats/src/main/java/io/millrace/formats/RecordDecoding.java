@@ -95,8 +95,9 @@ public record RecordDecoding(@Nullable SchemaCache schemas, Decoding key, Decodi
 
     /** Returns why a search has seen only the bytes, or null. Without a known schema, 8 bytes are most likely an integer, and 16 a UUID. */
     public static @Nullable String searchProblem(ByteBuffer bytes, DecodedBytes decoded) {
-        boolean isNumber =
-                decoded.schemaId() == null && (bytes.remaining() == Long.BYTES || bytes.remaining() == 2 * Long.BYTES);
+        boolean isNumber = decoded.schemaId() == null
+                && !hasLikelyPrefix(bytes)
+                && (bytes.remaining() == Long.BYTES || bytes.remaining() == 2 * Long.BYTES);
         return decoded.format().equals(DecodedBytes.BINARY) && !isNumber ? decoded.problem() : null;
     }
 
@@ -210,10 +211,18 @@ public record RecordDecoding(@Nullable SchemaCache schemas, Decoding key, Decodi
         return framed.hasIdInHeader() || hasLikelyPrefix(bytes);
     }
 
-    /** Eight bytes that begin with zero are more likely a 64-bit integer. */
+    /** Eight bytes that begin with zero are more likely a 64-bit integer. One in 65,536 random UUIDs begins like a schema id. */
     static boolean hasLikelyPrefix(ByteBuffer bytes) {
         int id = FramedBytes.prefixId(bytes);
-        return id > 0 && id < LIKELY_ID_MAX && bytes.remaining() != Long.BYTES;
+        return id > 0 && id < LIKELY_ID_MAX && bytes.remaining() != Long.BYTES && !isRandomUuid(bytes);
+    }
+
+    private static boolean isRandomUuid(ByteBuffer bytes) {
+        if (bytes.remaining() != 2 * Long.BYTES) {
+            return false;
+        }
+        var uuid = new UUID(bytes.getLong(bytes.position()), bytes.getLong(bytes.position() + Long.BYTES));
+        return uuid.variant() == 2 && uuid.version() == 4;
     }
 
     private static DecodedBytes json(ByteBuffer bytes) {

@@ -81,7 +81,13 @@ public final class TextFilter {
         }
         DecodedBytes decoded = decoding.preview(part, bytes, headers, 0);
         if (decoded.format().equals(DecodedBytes.BINARY) || decoded.format().equals(DecodedBytes.TEXT)) {
-            problem = Optional.ofNullable(RecordDecoding.searchProblem(bytes, decoded))
+            problem = Optional.ofNullable(
+                            part.idHeader(headers) == null
+                                    ? RecordDecoding.searchProblem(bytes, decoded)
+                                    : decoded.problem())
+                    .or(() -> ShortPayloadGuess.of(bytes, decoded)
+                            .filter(guess -> asKey.forms().contains(guess.text()))
+                            .map(ShortPayloadGuess::problem))
                     .orElse(problem);
             return bytes;
         }

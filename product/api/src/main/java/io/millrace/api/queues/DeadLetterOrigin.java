@@ -28,9 +28,23 @@ public record DeadLetterOrigin(String group, String topic, String topicId, int p
         return of(headers, HEADER_PREFIX, text(headers, HEADER_PREFIX + "group"), text(headers, TOPIC_ID_HEADER));
     }
 
-    /** The same for a letter of a sink connector. */
-    public static Optional<DeadLetterOrigin> ofConnector(Header[] headers) {
-        return of(headers, CONNECT_PREFIX, "connect-" + text(headers, CONNECT_PREFIX + "connector.name"), "");
+    /** The same for a letter of any kind, also of a sink connector. */
+    public static Optional<DeadLetterOrigin> ofAnyWriter(Header[] headers) {
+        return isOfConnector(headers)
+                ? of(headers, CONNECT_PREFIX, "connect-" + text(headers, CONNECT_PREFIX + "connector.name"), "")
+                : of(headers);
+    }
+
+    /** The last writer counts, because a record that was sent again still has the headers of its earlier letter. */
+    public static boolean isOfConnector(Header[] headers) {
+        return lastIndex(headers, CONNECT_PREFIX + "topic") > lastIndex(headers, HEADER_PREFIX + "topic");
+    }
+
+    /** The timestamp of the record, which only the letters of queries and tables name. */
+    public static Optional<Long> timestampMs(Header[] headers) {
+        return Optional.of(text(headers, HEADER_PREFIX + "timestamp"))
+                .filter(text -> OFFSET.matcher(text).matches())
+                .map(Long::valueOf);
     }
 
     private static Optional<DeadLetterOrigin> of(Header[] headers, String prefix, String group, String topicId) {
@@ -47,11 +61,15 @@ public record DeadLetterOrigin(String group, String topic, String topicId, int p
     }
 
     private static String text(Header[] headers, String name) {
-        for (int i = headers.length - 1; i >= 0; i--) {
-            if (headers[i].key().equals(name)) {
-                return headers[i].value() == null ? "" : Utils.utf8(headers[i].value());
-            }
+        int index = lastIndex(headers, name);
+        return index < 0 || headers[index].value() == null ? "" : Utils.utf8(headers[index].value());
+    }
+
+    private static int lastIndex(Header[] headers, String name) {
+        int index = headers.length - 1;
+        while (index >= 0 && !headers[index].key().equals(name)) {
+            index--;
         }
-        return "";
+        return index;
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.find.filter;
 
 import io.millrace.find.match.KeyReader;
 import io.millrace.find.match.TraceHeader;
+import io.millrace.formats.ShortPayloadGuess;
 import io.millrace.formats.registry.RecordPart;
 import io.millrace.formats.registry.SchemaId;
 import io.millrace.protocol.RecordBatchFormat;
@@ -121,7 +122,7 @@ public final class BlockIndexer {
             int nameLength = ByteUtils.readVarint(in);
             int name = skip(in, nameLength);
             int valueLength = ByteUtils.readVarint(in);
-            int id = TraceHeader.idStart(skip(in, valueLength), valueLength);
+            int id = TraceHeader.idStart(in, skip(in, valueLength), valueLength);
             if (nameLength == KEY_SCHEMA_HEADER.limit()
                     && in.slice(name, nameLength).equals(KEY_SCHEMA_HEADER)) {
                 return false;
@@ -145,6 +146,7 @@ public final class BlockIndexer {
         addTime(entry.timestamp());
         KeyReader.Key key = wanted.keyReader().read(entry);
         key.texts().forEach(text -> addKey(text, text.position(), text.remaining()));
+        key.guess().map(ShortPayloadGuess::text).ifPresent(text -> addKey(text, text.position(), text.remaining()));
         if (keySchemas != null) {
             keySchemas.putAll(key.schema());
             keySchemas = key.problem().isPresent() || keySchemas.size() > SCHEMAS_MAX ? null : keySchemas;

@@ -6,11 +6,14 @@ import io.millrace.formats.DecodedJson;
 import io.millrace.formats.Decoding;
 import io.millrace.formats.KeySearch;
 import io.millrace.formats.RecordDecoding;
+import io.millrace.formats.ShortPayloadGuess;
 import io.millrace.formats.registry.FramedBytes;
 import io.millrace.formats.registry.RecordPart;
+import io.millrace.formats.registry.RegistryErrorException;
 import io.millrace.formats.registry.SchemaCache;
 import io.millrace.formats.registry.SchemaId;
 import io.millrace.formats.schema.InvalidSchemaException;
+import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaMismatchException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,8 +43,17 @@ public final class KeyReader {
      * @param texts the bytes of the key, and what they decode to
      * @param schema the id and the fingerprint of the schema on which the texts depend
      * @param problem why the texts lack the decoded key
+     * @param guess what the key may decode to, if it is taken for an integer
      */
-    public record Key(List<ByteBuffer> texts, Map<SchemaId, Long> schema, Optional<String> problem) {}
+    public record Key(
+            List<ByteBuffer> texts,
+            Map<SchemaId, Long> schema,
+            Optional<String> problem,
+            Optional<ShortPayloadGuess> guess) {
+        Key(List<ByteBuffer> texts, Map<SchemaId, Long> schema, Optional<String> problem) {
+            this(texts, schema, problem, Optional.empty());
+        }
+    }
 
     KeyReader(SchemaCache schemas) {
         this.schemas = schemas;
@@ -77,7 +89,11 @@ public final class KeyReader {
             Map<SchemaId, Long> schema = Map.of(id, fingerprint(id));
             DecodedBytes decoded = decoding.decodeIfPossible(RecordPart.KEY, key, headers);
             if (decoded.format().equals(DecodedBytes.BINARY)) {
-                return new Key(texts, schema, Optional.ofNullable(RecordDecoding.searchProblem(key, decoded)));
+                return new Key(
+                        texts,
+                        schema,
+                        Optional.ofNullable(RecordDecoding.searchProblem(key, decoded)),
+                        ShortPayloadGuess.of(key, decoded));
             }
             add(
                     ByteBuffer.wrap(Utils.utf8(DecodedJson.of(decoded, key, KeySearch.DECODED_BYTES_MAX)
@@ -113,7 +129,7 @@ public final class KeyReader {
         if (known != null) {
             return known;
         }
-        long fingerprint = schemas.find(id)
+        long fingerprint = readable(id)
                 .map(schema ->
                         Hashing.sha256().hashUnencodedChars(schema.canonical()).asLong())
                 .orElse(NO_SCHEMA);
@@ -121,5 +137,17 @@ public final class KeyReader {
             fingerprints.put(id, fingerprint);
         }
         return fingerprint;
+    }
+
+    /** An integer can begin like the id of another team's schema. The decoding reports a refusal if the key is no integer. */
+    private Optional<ParsedSchema> readable(SchemaId id) throws IOException, InvalidSchemaException {
+        try {
+            return schemas.find(id);
+        } catch (RegistryErrorException e) {
+            if (e.status() != 403) {
+                throw e;
+            }
+            return Optional.empty();
+        }
     }
 }

@@ -66,6 +66,11 @@ public final class RecordCriteria implements RecordSelection {
         if (query.latest() && key.isEmpty()) {
             throw new IllegalArgumentException("A search for the latest record needs a key");
         }
+        if (query.latest() && (trace.isPresent() || !headers.isEmpty() || !text.isEmpty() || where.isPresent())) {
+            throw new IllegalArgumentException(
+                    "A search for the latest record takes no text, trace id, header or filter, because it could return an outdated record."
+                            + " Leave that condition out, or search for all records of the key");
+        }
         if (times.toMs() < times.fromMs()) {
             throw new IllegalArgumentException("The range of time ends before it starts");
         }
@@ -105,6 +110,9 @@ public final class RecordCriteria implements RecordSelection {
             return true;
         }
         found.problem().ifPresent(problems);
+        found.guess()
+                .filter(guess -> wanted.forms().contains(guess.text()))
+                .ifPresent(guess -> problems.accept(guess.problem()));
         return false;
     }
 

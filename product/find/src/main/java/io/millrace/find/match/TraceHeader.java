@@ -52,9 +52,10 @@ public final class TraceHeader {
         return true;
     }
 
-    /** Returns the index of the id in the value of such a header, or -1 if the value is too short. */
-    public static int idStart(int valueAt, int valueLength) {
-        return valueLength < ID_START + ID_BYTES ? -1 : valueAt + ID_START;
+    /** Returns the index of the id in the value of such a header, or -1 if the value is too short. A mapper of headers may have written it as a JSON string. */
+    public static int idStart(ByteBuffer bytes, int valueAt, int valueLength) {
+        int start = valueLength > 0 && bytes.get(valueAt) == '"' ? ID_START + 1 : ID_START;
+        return valueLength < start + ID_BYTES ? -1 : valueAt + start;
     }
 
     /** Returns the ids in the headers of a record, in lower case. */
@@ -62,10 +63,11 @@ public final class TraceHeader {
         List<String> ids = new ArrayList<>(0);
         for (Header header : entry.headers()) {
             byte[] name = Utils.utf8(header.key());
-            if (isName(ByteBuffer.wrap(name), 0, name.length)
-                    && header.value() != null
-                    && idStart(0, header.value().length) >= 0) {
-                ids.add(Ascii.toLowerCase(new String(header.value(), ID_START, ID_BYTES, StandardCharsets.ISO_8859_1)));
+            int start = isName(ByteBuffer.wrap(name), 0, name.length) && header.value() != null
+                    ? idStart(ByteBuffer.wrap(header.value()), 0, header.value().length)
+                    : -1;
+            if (start >= 0) {
+                ids.add(Ascii.toLowerCase(new String(header.value(), start, ID_BYTES, StandardCharsets.ISO_8859_1)));
             }
         }
         return ids;

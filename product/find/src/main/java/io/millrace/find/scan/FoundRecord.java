@@ -1,8 +1,10 @@
 package io.millrace.find.scan;
 
 import com.google.common.base.Ascii;
+import com.google.common.math.LongMath;
 import io.millrace.api.find.TimelineEntry;
 import io.millrace.api.queues.DeadLetterOrigin;
+import io.millrace.formats.TimeRange;
 import java.util.Comparator;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
@@ -12,7 +14,8 @@ import org.apache.kafka.common.record.internal.Record;
  * The place of a record that a search wants.
  *
  * @param heapBytes what the record takes with the objects of its headers
- * @param origin present for a dead letter
+ * @param origin present if it has the headers of a dead letter
+ * @param originTimes includes the timestamp of the record that those headers name
  * @param content as in a {@link TimelineEntry}; empty until the record is loaded
  */
 public record FoundRecord(
@@ -23,8 +26,11 @@ public record FoundRecord(
         long timestampMs,
         long heapBytes,
         Optional<DeadLetterOrigin> origin,
+        TimeRange originTimes,
         String content) {
+    /** The letter of a connector has the timestamp of its record. */
     public static final Comparator<FoundRecord> OLDEST_FIRST = Comparator.comparingLong(FoundRecord::timestampMs)
+            .thenComparing(each -> each.origin().isPresent())
             .thenComparing(FoundRecord::topic)
             .thenComparingInt(FoundRecord::partition)
             .thenComparingLong(FoundRecord::offset);
@@ -40,6 +46,7 @@ public record FoundRecord(
     }
 
     static FoundRecord of(OffsetSpan span, Record entry) {
+        Optional<DeadLetterOrigin> origin = originOf(entry);
         return new FoundRecord(
                 span.topic(),
                 span.topicId(),
@@ -47,13 +54,26 @@ public record FoundRecord(
                 entry.offset(),
                 entry.timestamp(),
                 entry.sizeInBytes() + (long) HEADER_BYTES * entry.headers().length,
-                originOf(entry),
+                origin,
+                origin.filter(named -> named.topicId().isEmpty())
+                        .map(_ -> originTimes(entry))
+                        .orElse(TimeRange.ALL),
                 "");
     }
 
+    /** Without a topic id, only the time tells a record from a later one at its offset, in a topic that was created again. */
+    private static TimeRange originTimes(Record letter) {
+        if (DeadLetterOrigin.isOfConnector(letter.headers())) {
+            // The letter has the timestamp of its record, or the time of its own append.
+            return new TimeRange(TimeRange.ALL.fromMs(), LongMath.saturatedAdd(letter.timestamp(), 1));
+        }
+        return DeadLetterOrigin.timestampMs(letter.headers())
+                .map(ms -> new TimeRange(ms, ms + 1))
+                .orElse(TimeRange.ALL);
+    }
+
     static Optional<DeadLetterOrigin> originOf(Record entry) {
-        return DeadLetterOrigin.of(entry.headers())
-                .or(() -> DeadLetterOrigin.ofConnector(entry.headers()))
+        return DeadLetterOrigin.ofAnyWriter(entry.headers())
                 .map(origin -> new DeadLetterOrigin(
                         shortened(origin.group()),
                         origin.topic(),
@@ -68,7 +88,7 @@ public record FoundRecord(
     }
 
     FoundRecord withContent(String encoded) {
-        return new FoundRecord(topic, topicId, partition, offset, timestampMs, heapBytes, origin, encoded);
+        return new FoundRecord(topic, topicId, partition, offset, timestampMs, heapBytes, origin, originTimes, encoded);
     }
 
     public TopicPartition id() {

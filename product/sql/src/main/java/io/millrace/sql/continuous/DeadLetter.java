@@ -19,6 +19,9 @@ public record DeadLetter(ConsumerRecord<byte[], byte[]> source, Cause cause) {
     /** The prefix of the headers that Kafka gives to the dead letters of share groups. */
     private static final String PREFIX = "__dlq.errors.";
 
+    /** In a letter of a share group, it belongs to the headers with that prefix. */
+    private static final String TOPIC_ID_HEADER = "millrace.dlq.topic.id";
+
     private static final int MESSAGE_LENGTH_MAX = 1_000;
 
     public enum Reason {
@@ -42,7 +45,8 @@ public record DeadLetter(ConsumerRecord<byte[], byte[]> source, Cause cause) {
     /** The letter gets the current time, because retention could delete a late record at once. */
     ProducerRecord<byte[], byte[]> toRecord(String topic, String group) {
         List<Header> headers = new ArrayList<>(List.of(source.headers().toArray()));
-        headers.removeIf(header -> header.key().startsWith(PREFIX));
+        headers.removeIf(
+                header -> header.key().startsWith(PREFIX) || header.key().equals(TOPIC_ID_HEADER));
         headers.add(header("topic", source.topic()));
         headers.add(header("partition", source.partition()));
         headers.add(header("offset", source.offset()));

@@ -46,6 +46,9 @@ final class CopiedTopics {
 
     private long shortestTombstoneMs = Long.MAX_VALUE;
 
+    /** The ids of the primary's topics at the last update. Empty before the first one. */
+    private Optional<Set<String>> knownIds = Optional.empty();
+
     CopiedTopics(Situation at) {
         this.at = at;
     }
@@ -124,6 +127,39 @@ final class CopiedTopics {
 
     /** @param primary with its details */
     Step update(Primary primary, List<TopicDefinition> wanted, Supplier<Step> then) {
+        return markLate(
+                wanted,
+                () -> updateCopies(primary, wanted, () -> {
+                    knownIds = Optional.of(primary.topics().values().stream()
+                            .map(DescribePrimaryCall.Source::id)
+                            .collect(Collectors.toSet()));
+                    return then.get();
+                }));
+    }
+
+    /**
+     * Marks the topics whose copy begins although other copies may have parts of their transactions: an operator has deleted the copy, or has
+     * added the topic to the link. A topic that is new since the last update has no transaction in the saved cut.
+     */
+    private Step markLate(List<TopicDefinition> wanted, Supplier<Step> then) {
+        boolean hasCut = at.found.saved.points().values().stream().anyMatch(point -> point.end() > 0);
+        List<TopicPartition> late = wanted.stream()
+                .filter(topic -> hasCut && isSelected(topic.name()) && beginsCopy(topic.name()))
+                .filter(topic ->
+                        knownIds.map(ids -> ids.contains(topic.id().toString())).orElse(true))
+                .filter(topic -> !at.newerState().has(StateParts.INCOMPLETE_COPIES, topic.name()))
+                .flatMap(topic -> CopyQueries.partitions(topic.name(), topic.partitions()).stream())
+                .toList();
+        return Transactions.findTopics(Step.Side.OTHER, late, names -> at.markIncomplete(names, then));
+    }
+
+    /** Each cut checks the stopped topics that this cluster has. */
+    private boolean beginsCopy(String name) {
+        return at.image().topic(name).isEmpty()
+                || (!StandbyMarks.of(at.image(), name).isReadOnly() && !isStopped(name));
+    }
+
+    private Step updateCopies(Primary primary, List<TopicDefinition> wanted, Supplier<Step> then) {
         Map<String, TopicNote> notes = new HashMap<>();
         return deleteWhenDue(primary, notes, () -> {
             List<TopicDefinition> absent = wanted.stream()

@@ -43,6 +43,13 @@ public record StandbyStatus(
     /** The primary has deleted the topic, and this cluster still keeps it. */
     public static final String DELETED = "deleted";
 
+    /** The problem of a topic names this option if a rewind would truncate the topic. */
+    public static final String REWIND_OPTION = "--rewind";
+
+    /** The problem of a former primary ends with this sentence while it copies nothing, and still has all its records. */
+    public static final String ROLE_BACK_ADVICE =
+            "To make this cluster the primary again, run 'millrace standby promote --force'.";
+
     public static final StandbyStatus NO_STANDBY = ofPrimary(new Peer(Peer.NONE, "", ""));
 
     /**

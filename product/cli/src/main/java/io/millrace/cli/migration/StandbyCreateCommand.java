@@ -6,6 +6,7 @@ import io.millrace.api.standby.CreateStandbyCall.Settings;
 import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.api.standby.DescribePrimaryCall.Primary;
 import io.millrace.api.standby.DescribePrimaryCall.Source;
+import io.millrace.api.standby.StandbyStatus;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.ExitCode;
@@ -18,16 +19,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.TopicListing;
+import java.util.function.Predicate;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -111,15 +107,6 @@ final class StandbyCreateCommand extends StandbySubcommand {
                             AdminResponses.await(admin.describeCluster().nodes())));
             var there = new LinkProof.End(primary, described.clusterId(), PortableSettings.of(ofPrimary, brokers));
             Map<String, String> wayBack = isOneWay ? here.settings() : LinkProof.wayBack(here, there, this::warn);
-            if (rewinds) {
-                showRewind(admin, described);
-            }
-            if (!isConfirmed(
-                    confirmation,
-                    () -> "This makes this cluster the standby of " + from + ". The copied topics become read-only"
-                            + (rewinds ? ", and lose the records that the primary lacks." : "."))) {
-                return ExitCode.DONE;
-            }
             var link = new StandbyLink(
                     described.clusterId(),
                     there.settings(),
@@ -129,6 +116,15 @@ final class StandbyCreateCommand extends StandbySubcommand {
                     keepMs,
                     rewinds,
                     StandbyLink.Phase.FOLLOWING);
+            if (rewinds) {
+                showRewind(admin, primary, own.clusterId(), link, omitted);
+            }
+            if (!isConfirmed(
+                    confirmation,
+                    () -> "This makes this cluster the standby of " + from + ". The copied topics become read-only"
+                            + (rewinds ? ", and lose the records that the primary lacks." : "."))) {
+                return ExitCode.DONE;
+            }
             Settings settings =
                     admin.call(CreateStandbyCall.TYPE, new CreateStandbyCall.Request(link, List.of(), omitted));
             PairedClients.introduce(admin, own.clusterId(), primary, link).forEach(this::warn);
@@ -213,30 +209,25 @@ final class StandbyCreateCommand extends StandbySubcommand {
         return Duration.parse((time.endsWith("d") ? "P" : "PT") + time).toMillis();
     }
 
-    private void showRewind(ClusterAdmin admin, Primary primary) {
-        Map<TopicPartition, Long> shared = new HashMap<>();
-        for (TopicListing topic : AdminResponses.await(admin.listTopics().listings())) {
-            Source source = primary.topics().get(topic.name());
-            if (source != null
-                    && source.promotedFrom().equals(topic.topicId().toString())
-                    && topics.selection().includes(topic.name())) {
-                AdminResponses.await(admin.describeTopics(List.of(topic.name()))
-                                .topicNameValues()
-                                .get(topic.name()))
-                        .partitions()
-                        .stream()
-                        .mapToInt(TopicPartitionInfo::partition)
-                        .forEach(index -> shared.put(
-                                new TopicPartition(topic.name(), index),
-                                source.sharedEnd(source.promotedFrom(), index)));
-            }
-        }
-        Map<String, Long> surplus = new TreeMap<>();
-        new OffsetReader(admin)
-                .list(shared.keySet(), OffsetSpec.latest())
-                .forEach((partition, end) -> surplus.merge(
-                        partition.topic(), Math.max(0, end - shared.getOrDefault(partition, 0L)), Long::sum));
-        surplus.values().removeIf(records -> records == 0);
+    /** @param link with the patterns of the command, which replace those of a present link unless they are omitted */
+    private void showRewind(
+            ClusterAdmin admin, ClusterAdmin primary, String ownId, StandbyLink link, List<Setting> omitted) {
+        StandbyStatus status = status(admin);
+        boolean hasLink = !status.state().equals(StandbyStatus.NONE);
+        Predicate<String> selection = StandbyLink.selection(
+                hasLink && omitted.contains(Setting.INCLUDED)
+                        ? status.selection().included()
+                        : link.included(),
+                hasLink && omitted.contains(Setting.EXCLUDED)
+                        ? status.selection().excluded()
+                        : link.excluded());
+        Map<String, Long> surplus = new RewindPreview(
+                        admin.call(
+                                DescribePrimaryCall.TYPE,
+                                new DescribePrimaryCall.Request(true, link.primaryId(), false)),
+                        primary.call(DescribePrimaryCall.TYPE, new DescribePrimaryCall.Request(true, ownId, false)),
+                        status)
+                .surplus(new OffsetReader(admin), selection);
         if (!surplus.isEmpty()) {
             surplus.forEach((topic, records) ->
                     err().println("Records that only this cluster has in " + topic + ": " + records));

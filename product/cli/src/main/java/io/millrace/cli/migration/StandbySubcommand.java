@@ -68,6 +68,10 @@ abstract class StandbySubcommand extends ResultCommand {
 
     /** Returns a sentence. */
     static String possibleLoss(StandbyStatus status) {
+        if (status.problem().endsWith(StandbyStatus.ROLE_BACK_ADVICE)) {
+            return "A forced promotion keeps all records of this cluster, but loses all that " + status.primaryAddress()
+                    + " has taken as the primary.";
+        }
         long atRisk = status.with(
                         status.topics().stream()
                                 .filter(topic -> !topic.state().equals(StandbyStatus.STOPPED))

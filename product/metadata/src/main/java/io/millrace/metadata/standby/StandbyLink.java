@@ -57,6 +57,10 @@ public record StandbyLink(
 
     /** Returns the test for the names of the topics that the patterns choose. */
     public Predicate<String> selection() {
+        return selection(included, excluded);
+    }
+
+    public static Predicate<String> selection(List<String> included, List<String> excluded) {
         return Wildcards.selector(included, excluded).and(name -> !ConnectTopics.isTransient(name));
     }
 

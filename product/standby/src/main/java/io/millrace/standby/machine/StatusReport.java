@@ -117,7 +117,8 @@ public final class StatusReport {
                                 + link.primaryAddress() + " --rewind'."
                         : "This cluster takes no records, because a planned switch to " + link.primaryAddress()
                                 + " is in progress.")
-                + " To make this cluster the primary again, run 'millrace standby promote --force'.";
+                + ' '
+                + StandbyStatus.ROLE_BACK_ADVICE;
     }
 
     private static List<Refusal> refusalsOfSwitch(Findings found, boolean hasProblem, long lagMs) {

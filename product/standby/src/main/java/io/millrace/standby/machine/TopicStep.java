@@ -1,6 +1,7 @@
 package io.millrace.standby.machine;
 
 import io.millrace.api.standby.DescribePrimaryCall;
+import io.millrace.api.standby.StandbyStatus;
 import io.millrace.metadata.standby.CopyMark;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +83,8 @@ sealed interface TopicStep {
     private static TopicStep rewind(Local local, DescribePrimaryCall.Source source, long surplus, boolean mayTruncate) {
         if (surplus > 0 && !mayTruncate) {
             return new Conflict("Records here that the primary lacks: " + surplus
-                    + ". To put them aside and copy the topic, run 'millrace standby create' again with --rewind.");
+                    + ". To put them aside and copy the topic, run 'millrace standby create' again with "
+                    + StandbyStatus.REWIND_OPTION + '.');
         }
         if (local.ends().size() > source.partitions()) {
             return new Conflict(

@@ -1,0 +1,77 @@
+package io.millrace.cli.migration;
+
+import io.millrace.api.standby.DescribePrimaryCall.Primary;
+import io.millrace.api.standby.DescribePrimaryCall.Source;
+import io.millrace.api.standby.DescribePrimaryCall.Standing;
+import io.millrace.api.standby.StandbyStatus;
+import io.millrace.client.OffsetReader;
+import io.millrace.metadata.standby.PairRole;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Counts the records that a rewind would put aside.
+ *
+ * @param own this cluster, with its role towards the primary
+ * @param primary with its role towards this cluster
+ * @param status of this cluster
+ */
+record RewindPreview(Primary own, Primary primary, StandbyStatus status) {
+    /** Returns the numbers by topic, without the topics that lose nothing. */
+    SortedMap<String, Long> surplus(OffsetReader offsets, Predicate<String> selection) {
+        Map<TopicPartition, Long> shared = sharedEnds(selection);
+        Map<TopicPartition, Long> starts = offsets.list(shared.keySet(), OffsetSpec.earliest());
+        SortedMap<String, Long> surplus = new TreeMap<>();
+        offsets.list(shared.keySet(), OffsetSpec.latest()).forEach((partition, end) -> {
+            long first = Math.max(shared.getOrDefault(partition, 0L), starts.getOrDefault(partition, 0L));
+            if (end > first) {
+                surplus.merge(partition.topic(), end - first, Long::sum);
+            }
+        });
+        return surplus;
+    }
+
+    /** Returns the offset up to which both clusters have the same records, for each partition that the rewind can truncate. */
+    Map<TopicPartition, Long> sharedEnds(Predicate<String> selection) {
+        Map<TopicPartition, Long> shared = new HashMap<>();
+        own.topics().forEach((name, topic) -> {
+            Optional<Source> theirs = Optional.ofNullable(primary.topics().get(name));
+            if (selection.test(name) && isRewound(name, topic, theirs)) {
+                for (int index = 0; index < topic.partitions(); index++) {
+                    shared.put(
+                            new TopicPartition(name, index),
+                            theirs.isEmpty() ? 0 : sharedEnd(topic, theirs.get(), index));
+                }
+            }
+        });
+        return shared;
+    }
+
+    /** A standby rewinds only the topics that wait for that. A former primary also loses the topics that it has created since the promotion. */
+    private boolean isRewound(String name, Source topic, Optional<Source> theirs) {
+        boolean isDeposed = own.standing()
+                .filter(standing -> standing.kind() == PairRole.Kind.DEPOSED)
+                .isPresent();
+        if (!own.standbyOf().isEmpty() && !isDeposed) {
+            return status.stoppedTopics().stream()
+                    .anyMatch(row -> row.name().equals(name) && row.problem().contains(StandbyStatus.REWIND_OPTION));
+        }
+        return isDeposed
+                || primary.standing().flatMap(Standing::formerSelection).isPresent()
+                || theirs.filter(source -> source.promotedFrom().equals(topic.id()))
+                        .isPresent();
+    }
+
+    /** After promotions in both directions, the later one has the higher leader epoch. */
+    private static long sharedEnd(Source topic, Source theirs, int index) {
+        boolean isOwnLater = topic.promotedFrom().equals(theirs.id())
+                && (!theirs.promotedFrom().equals(topic.id()) || topic.leaderEpoch() > theirs.leaderEpoch());
+        return isOwnLater ? topic.sharedEnd(theirs.id(), index) : theirs.sharedEnd(topic.id(), index);
+    }
+}

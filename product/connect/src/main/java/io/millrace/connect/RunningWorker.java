@@ -98,7 +98,10 @@ public final class RunningWorker implements AutoCloseable {
             WorkerHost host)
             throws InterruptedException {
         var admin = add(new ClusterAdmin(connection));
-        var _ = add(new ClusterWatch(admin, config.kafkaClusterId())).replaced().thenAccept(clusterReplaced::complete);
+        var _ = add(new ClusterWatch(
+                        admin, config.kafkaClusterId(), config.getString(DistributedConfig.CONFIG_TOPIC_CONFIG)))
+                .replaced()
+                .thenAccept(clusterReplaced::complete);
         add(WorkerRegistry.install(new ClusterRegistry(admin)));
         var topics = add(new WorkerTopics(admin, connection));
         var calls = new WorkerCalls(topics);
@@ -193,7 +196,7 @@ public final class RunningWorker implements AutoCloseable {
         return group;
     }
 
-    /** Completes with the reason when the worker has reached another cluster. Its process has to end then. */
+    /** Completes with the reason when the worker has reached another cluster, or its cluster has become a standby. Its process has to end then. */
     public CompletableFuture<String> clusterReplaced() {
         return clusterReplaced;
     }

@@ -203,7 +203,8 @@ final class RouteCases {
                 DescribeLogin DescribeRecordTimes FindReadEnds Report.dependencies Reassign ResetOffsets PurgeCopy
                 CommitTable DeleteTable DescribeTables
                 ChangeConnector DescribeConnectors DescribeConnectorOffsets ListConnectorClasses ValidateConnector CompareConnector
-                CreateStandby DescribeStandby PromoteStandby DescribePrimary AnnounceRole CountCopy CheckOtherCluster ReadFinishedJobs TakeCut CutStep
+                CreateStandby DescribeStandby PromoteStandby DescribePrimary DescribeReadOnly
+                AnnounceRole CountCopy CheckOtherCluster ReadFinishedJobs TakeCut CutStep
                 FindRecords FindInLogs
                 Restore RestorePointStep FindObjects VerifyObjects VerifyLogs Report.balance Report.brokers Report.changes Report.clients
                 Report.damage Report.deleted Report.disks Report.files Report.lag Report.lost_objects Report.memory Report.pins Report.racks Report.repair

@@ -20,6 +20,7 @@ import io.millrace.standby.operation.AnnounceRoleOperation;
 import io.millrace.standby.operation.CountCopyOperation;
 import io.millrace.standby.operation.CreateStandbyOperation;
 import io.millrace.standby.operation.DescribePrimaryOperation;
+import io.millrace.standby.operation.DescribeReadOnlyOperation;
 import io.millrace.standby.operation.DescribeStandbyOperation;
 import io.millrace.standby.operation.ProbeClusterOperation;
 import io.millrace.standby.operation.PromoteStandbyOperation;
@@ -56,6 +57,7 @@ public final class Standby implements AutoCloseable {
                 new PromoteStandbyOperation(metadata, this::localStatus),
                 new AnnounceRoleOperation(metadata),
                 new DescribePrimaryOperation(metadata),
+                new DescribeReadOnlyOperation(metadata),
                 new CountCopyOperation(metadata),
                 new ProbeClusterOperation(),
                 new PurgeCopyOperation(metadata, replicas),

@@ -155,8 +155,7 @@ public final class ConnectCommand extends CliCommand {
             var _ = worker.clusterReplaced().thenRun(stop::countDown);
             stop.await();
             if (worker.clusterReplaced().isDone()) {
-                throw CliException.failed(worker.clusterReplaced().join()
-                        + " Start the worker again to run the connectors of that cluster.");
+                throw CliException.failed(worker.clusterReplaced().join());
             }
             exitCode = ExitCode.DONE;
         } catch (InterruptedException e) {

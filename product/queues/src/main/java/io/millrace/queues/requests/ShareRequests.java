@@ -4,6 +4,7 @@ import io.millrace.api.queues.RedriveCounts;
 import io.millrace.broker.api.Futures;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ReadOnly;
 import io.millrace.queues.delivery.Acknowledgement;
 import io.millrace.queues.delivery.Redrive;
 import io.millrace.queues.share.SharePartition;
@@ -37,6 +38,9 @@ public record ShareRequests(
         String name = image.get().topicNames().get(key.topicId());
         if (name != null && !access.permits(AclOperation.READ, ResourceType.TOPIC, name)) {
             return new Led(Errors.TOPIC_AUTHORIZATION_FAILED, null);
+        }
+        if (name != null && ReadOnly.refusesOffsets(image.get(), name)) {
+            return new Led(Errors.POLICY_VIOLATION, null); // the new primary would deliver the jobs again
         }
         return led(key);
     }

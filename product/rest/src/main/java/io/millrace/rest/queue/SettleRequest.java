@@ -175,6 +175,8 @@ record SettleRequest(RestCall call, QueueMemberships memberships, byte type) {
             case INVALID_REQUEST ->
                 new RestException(
                         400, "Locks cannot be extended, because the group has share.renew.acknowledge.enable=false");
+            case POLICY_VIOLATION ->
+                new RestException(409, "This cluster is no longer the primary. The new primary delivers the job again");
             case TOPIC_AUTHORIZATION_FAILED -> RestException.of(error.exception());
             default -> new RestException(503, "The leader of the partition answers " + error + ". Repeat the request");
         };

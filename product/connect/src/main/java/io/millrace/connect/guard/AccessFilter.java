@@ -92,6 +92,11 @@ public final class AccessFilter implements ContainerRequestFilter, ContainerResp
             // Prometheus asks for text, in which Kafka Connect cannot write an error.
             response.getHeaders().putSingle(HttpHeaders.CONTENT_TYPE, MediaType.APPLICATION_JSON_TYPE);
         }
+        if ((status == 401 || status == 403) && !isRead(request)) {
+            // Jetty closes a connection whose body is unread. Without notice, the client's next request on it would
+            // fail.
+            response.getHeaders().putSingle("Connection", "close");
+        }
         if (status == 401) {
             response.getHeaders()
                     .addAll(

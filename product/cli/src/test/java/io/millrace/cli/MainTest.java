@@ -86,7 +86,7 @@ class MainTest {
 
         assertThat(err.toString())
                 .contains(
-                        "start, produce, consume, replay, sql, topic, group, queue, schema, config, transaction, cluster, user, acl, quota, export, apply, migrate, standby, backup, restore, log, bench")
+                        "start, produce, consume, find, replay, sql, table, topic, group, queue, schema, config, transaction, cluster, user, acl, quota, export, apply, migrate, standby, backup, restore, log, bench")
                 .contains("millrace --help");
     }
 

@@ -178,6 +178,12 @@ class OperationTableTest {
         fields.put("topicNames", List.of("t"));
         fields.put("targets", List.of(Map.of("topic", "t", "replicas", List.of(0))));
         fields.put("link", Map.of("phase", "FOLLOWING"));
+        switch (name) {
+            case "FindReadEnds" -> fields.put("partitions", Map.of("t", List.of(0)));
+            case "FindRecords" -> fields.put("query", Map.of("key", "k", "topics", List.of("t"), "limit", 1));
+            case "FindInLogs" -> fields.putAll(Map.of("phase", "MATCH", "spans", List.of(Map.of("topic", "t"))));
+            default -> {}
+        }
         if (name.toLowerCase(Locale.ROOT).contains("delete")) {
             fields.put("topicId", create("gone").toString());
             administrator.deleteTopics(List.of("gone")).all().get();

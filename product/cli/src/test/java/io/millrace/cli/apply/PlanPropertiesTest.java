@@ -250,6 +250,8 @@ class PlanPropertiesTest {
     }
 
     private static boolean refusesOddName(String problem) {
-        return problem.contains("invisible character") || problem.contains("would protect nothing");
+        return problem.contains("invisible character")
+                || problem.contains("would protect nothing")
+                || problem.contains("is no wildcard here");
     }
 }

@@ -75,7 +75,12 @@ final class Cuts {
     /** @param then gets the ends of the cut that this round has saved, if any */
     Step advance(Primary primary, Function<Optional<Map<TopicPartition, Long>>, Step> then) {
         pending = pending.filter(taken -> canBeReached(taken, primary));
-        return pending.map(taken -> saveIfReached(taken, primary, then)).orElseGet(() -> take(primary, then));
+        return pending.map(taken -> saveIfReached(taken, primary, then)).orElseGet(() -> takeTwice(primary, then));
+    }
+
+    /** The first list of topics is from before the copy of the metadata, which can take longer than the time between two new topics. */
+    private Step takeTwice(Primary primary, Function<Optional<Map<TopicPartition, Long>>, Step> then) {
+        return take(primary, then, later -> take(later, then, _ -> then.apply(Optional.empty())));
     }
 
     /** A primary that has lost records or partitions since the cut will never send them. */
@@ -90,8 +95,15 @@ final class Cuts {
                                         >= each.getValue().get(partition.partition())));
     }
 
-    /** The cut also has the topics that this cluster has yet to create, so new topics delay it, but do not make it useless. */
-    private Step take(Primary primary, Function<Optional<Map<TopicPartition, Long>>, Step> then) {
+    /**
+     * The cut also has the topics that this cluster has yet to create, so new topics delay it, but do not make it useless.
+     *
+     * @param ifUseless gets the primary's state after a cut that may lack a part of a transaction
+     */
+    private Step take(
+            Primary primary,
+            Function<Optional<Map<TopicPartition, Long>>, Step> then,
+            Function<Primary, Step> ifUseless) {
         long timeMs = at.now.timeMs();
         SortedMap<String, DescribePrimaryCall.Source> covered = topics.covered(primary);
         List<TopicPartition> partitions = covered.entrySet().stream()
@@ -105,11 +117,12 @@ final class Cuts {
                 Step.Bound.STABLE,
                 partitions,
                 stable -> new Step.TakeCut(
-                        Step.Side.OTHER, ids, cut -> check(new Taken(cut, primary, stable, timeMs), then)));
+                        Step.Side.OTHER, ids, cut -> check(new Taken(cut, primary, stable, timeMs), then, ifUseless)));
     }
 
     /** A partition that was created during the request is missing in the cut. That matters only if it may have a part of the cut's transactions. */
-    private Step check(Taken taken, Function<Optional<Map<TopicPartition, Long>>, Step> then) {
+    private Step check(
+            Taken taken, Function<Optional<Map<TopicPartition, Long>>, Step> then, Function<Primary, Step> ifUseless) {
         return PeerContact.describe(
                 at,
                 false,
@@ -129,7 +142,7 @@ final class Cuts {
                             Step.Side.OTHER,
                             missing,
                             spoiling -> !spoiling.isEmpty()
-                                    ? then.apply(Optional.empty())
+                                    ? ifUseless.apply(after)
                                     : new Step.CopySchemas(() -> {
                                         pending = Optional.of(taken);
                                         return measureEnds(() -> saveIfReached(taken, after, then));

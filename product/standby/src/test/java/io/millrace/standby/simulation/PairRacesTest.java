@@ -1,0 +1,253 @@
+package io.millrace.standby.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.api.standby.PromoteStandbyCall;
+import io.millrace.api.standby.StandbyStatus;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.StateParts;
+import io.millrace.metadata.standby.CopyGap;
+import io.millrace.metadata.standby.PairRole;
+import io.millrace.metadata.standby.StandbyLink;
+import io.millrace.standby.machine.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Has the cases that a transcript cannot show: events between steps that only read, the times of such steps, and stored notes. */
+class PairRacesTest {
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+
+    private final SimulatedPair pair = new SimulatedPair(PairBug.NONE, FeatureLevel.TYPED_STATE, null);
+    private final ModelCluster east = pair.east;
+    private final ModelCluster west = pair.west;
+
+    @BeforeEach
+    void createStandby() {
+        east.createTopic(ORDERS.topic(), 1, Map.of());
+        assertThat(east.write(ORDERS, ModelLog.NO_TRANSACTION)).isTrue();
+        pair.create(west, List.of(), 60_000, false);
+    }
+
+    /** Runs a round of west in which no time passes, and returns its steps. */
+    private List<Step> round() {
+        west.copyAllRecords();
+        List<Step> steps = new ArrayList<>();
+        boolean hasEnded;
+        do {
+            hasEnded = west.director.advance(false);
+            steps.add(west.director.nextStep());
+        } while (!hasEnded);
+        pair.checks.afterEvent();
+        return steps;
+    }
+
+    private List<Step> rounds() {
+        List<Step> steps = new ArrayList<>();
+        for (int count = 0; count < 10; count++) {
+            steps.addAll(round());
+        }
+        return steps;
+    }
+
+    /** Runs west until it is about to execute such a step. */
+    private void runUntil(Predicate<Step> isNext) {
+        for (int steps = 0; !isNext.test(west.director.nextStep()); steps++) {
+            assertThat(steps).isLessThan(2_000);
+            if (west.director.advance(false)) {
+                west.copyAllRecords();
+            }
+        }
+    }
+
+    private void commitInNewTopic(String name) {
+        long transaction = pair.nextId();
+        east.createTopic(name, 1, Map.of());
+        assertThat(east.write(new TopicPartition(name, 0), transaction)).isTrue();
+        assertThat(east.write(ORDERS, transaction)).isTrue();
+        assertThat(east.end(transaction, ModelLog.Type.COMMIT)).isTrue();
+    }
+
+    private void beginSwitch() {
+        var _ = rounds();
+        pair.promote(west, new PromoteStandbyCall.Request(false));
+    }
+
+    private StandbyLink.Phase phase() {
+        return west.link().orElseThrow().phase();
+    }
+
+    @Test
+    void savesCutsAlthoughATransactionUsesANewTopicDuringEachCopyOfTheMetadata() {
+        for (int count = 0; count < 10; count++) {
+            pair.nowMs += 5_000;
+            runUntil(Step.ReadTopics.class::isInstance);
+            commitInNewTopic("new" + count);
+            west.director.finishRound();
+            west.copyAllRecords();
+        }
+        assertThat(west.director.status().lagMs()).isBetween(0L, 25_000L);
+    }
+
+    @Test
+    void endsTheRoundWithoutACutIfTransactionsUseNewTopicsDuringTwoRequests() {
+        var _ = rounds();
+        long savedEnd = west.log(ORDERS).end();
+        for (String name : List.of("first", "second")) {
+            runUntil(step -> step instanceof Step.TakeCut cut && cut.side() == Step.Side.OTHER);
+            commitInNewTopic(name);
+            runUntil(Step.ReadProducers.class::isInstance);
+            west.copyAllRecords();
+        }
+        var _ = west.director.advance(false);
+        assertThat(west.director.advance(false)).isTrue();
+        assertThat(west.disk.saved.points().get(ORDERS)).extracting("end").isEqualTo(savedEnd);
+    }
+
+    @Test
+    void statusNamesAGapUntilThePromotion() {
+        var _ = rounds();
+        west.apply(new MetadataCommand.ChangeState(StateParts.COPY_GAPS.set(ORDERS, new CopyGap(3, 7))));
+        var _ = rounds();
+        assertThat(west.director.status().topics()).singleElement().satisfies(topic -> {
+            assertThat(topic.state()).isEqualTo(StandbyStatus.FOLLOWING);
+            assertThat(topic.problem())
+                    .isEqualTo("Partition 0: The primary has deleted the offsets 3 to 7 before they were copied.");
+        });
+
+        pair.promote(west, new PromoteStandbyCall.Request(true));
+        var _ = rounds();
+
+        assertThat(west.image().state().keys(StateParts.COPY_GAPS)).isEmpty();
+        assertThat(west.mark(ORDERS.topic()).rewind().isPromotion()).isTrue();
+    }
+
+    @Test
+    void forgetsAGapWhenTheCopyStartsBehindIt() {
+        var _ = rounds();
+        west.apply(new MetadataCommand.ChangeState(StateParts.COPY_GAPS.set(ORDERS, new CopyGap(0, 0))));
+        east.log(ORDERS).start = 1;
+        for (long waitedMs : List.of(5_000L, 60_000L, 5_000L)) {
+            assertThat(west.director.status().topics().getFirst().problem()).contains("before they were copied");
+            pair.nowMs += waitedMs;
+            var _ = rounds();
+        }
+        assertThat(west.director.status().topics().getFirst().problem()).isEmpty();
+    }
+
+    @Test
+    void probesTheWayBackAfterTheFirstCutThenEachMinuteAndSoonerAfterAFailure() {
+        assertThat(round()).noneMatch(Step.Probe.class::isInstance);
+        assertThat(rounds()).anyMatch(Step.Probe.class::isInstance);
+        pair.isOneWay = true;
+        for (long intervalMs : List.of(60_000L, 20_000L)) {
+            pair.nowMs += intervalMs - 1;
+            assertThat(rounds()).noneMatch(Step.Probe.class::isInstance);
+            pair.nowMs++;
+            assertThat(rounds()).anyMatch(Step.Probe.class::isInstance);
+        }
+    }
+
+    @Test
+    void primaryYieldsOnlyAfterANewCut() {
+        beginSwitch();
+        assertThat(east.write(ORDERS, ModelLog.NO_TRANSACTION)).isTrue();
+        west.director.finishRound();
+        assertThat(east.role().kind()).isEqualTo(PairRole.Kind.PRIMARY);
+        var _ = round();
+        assertThat(east.role().kind()).isEqualTo(PairRole.Kind.YIELDING);
+    }
+
+    @Test
+    void openTransactionGetsASecondAfterThePrimaryHasYielded() {
+        assertThat(east.write(ORDERS, 100)).isTrue();
+        beginSwitch();
+        var _ = rounds();
+        pair.nowMs += 1_000;
+        var _ = rounds();
+        assertThat(east.isOngoing(100)).isTrue();
+        pair.nowMs++;
+        var _ = rounds();
+        assertThat(east.isOngoing(100)).isFalse();
+        assertThat(west.link()).isEmpty();
+    }
+
+    @Test
+    void switchCopiesAMarkerThatFollowsTheLastCut() {
+        assertThat(east.write(ORDERS, 100)).isTrue();
+        beginSwitch();
+        runUntil(Step.ReadProducers.class::isInstance);
+        assertThat(east.end(100, ModelLog.Type.COMMIT)).isTrue();
+        east.writeMarkers(1);
+        west.director.finishRound();
+        assertThat(phase()).isEqualTo(StandbyLink.Phase.SWITCHING);
+        var _ = rounds();
+        assertThat(west.link()).isEmpty();
+        assertThat(west.log(ORDERS).entries).isEqualTo(east.log(ORDERS).entries);
+    }
+
+    @Test
+    void switchCopiesATopicThatWasCreatedJustBeforeThePrimaryYielded() {
+        beginSwitch();
+        runUntil(Step.Hold.class::isInstance);
+        commitInNewTopic("late");
+        assertThat(rounds())
+                .anyMatch(step -> step instanceof Step.Hold hold
+                        && hold.request().heldTopicIds().size() == 2);
+        assertThat(west.link()).isEmpty();
+        assertThat(west.log(new TopicPartition("late", 0)).visible()).hasSize(1);
+    }
+
+    @Test
+    void switchIsAbandonedIfATopicStopsBeforeThePrimaryYieldsAndWaitsIfItStopsLater() {
+        beginSwitch();
+        west.diverged.add(ORDERS.topic());
+        var _ = rounds();
+        assertThat(phase()).isEqualTo(StandbyLink.Phase.FOLLOWING);
+        assertThat(east.role().kind()).isEqualTo(PairRole.Kind.PRIMARY);
+
+        west.diverged.clear();
+        beginSwitch();
+        runUntil(Step.Hold.class::isInstance);
+        west.diverged.add(ORDERS.topic());
+        assertThat(rounds().getLast())
+                .isInstanceOfSatisfying(
+                        Step.End.class, end -> assertThat(end.problem()).contains("records: orders."));
+    }
+
+    @Test
+    void stoppedCopyGoesOnIfThePrimaryReturnsFromDisksOnWhichItHasNotYielded() {
+        beginSwitch();
+        ModelDisk older = east.disk.copy();
+        runUntil(_ -> phase() == StandbyLink.Phase.STOPPED);
+        pair.startFromOlderDisks(east, older);
+        var _ = rounds();
+        assertThat(phase()).isEqualTo(StandbyLink.Phase.FOLLOWING);
+    }
+
+    @Test
+    void stoppedCopyGoesOnIfThePrimaryHasAnotherPartition() {
+        beginSwitch();
+        runUntil(_ -> phase() == StandbyLink.Phase.STOPPED);
+        east.addPartitions(ORDERS.topic(), 2);
+        var _ = rounds();
+        assertThat(west.link()).isEmpty();
+        assertThat(west.disk.logs).containsKey(new TopicPartition(ORDERS.topic(), 1));
+    }
+
+    @Test
+    void switchKeepsAllRecordsAlthoughSomebodyDeletesTheSavedCut() {
+        commitInNewTopic("payments");
+        beginSwitch();
+        runUntil(Step.Announce.class::isInstance);
+        west.keepSaved(_ -> false);
+        var _ = rounds();
+        assertThat(west.link()).isEmpty();
+        assertThat(west.log(ORDERS).entries).isEqualTo(east.log(ORDERS).entries);
+    }
+}

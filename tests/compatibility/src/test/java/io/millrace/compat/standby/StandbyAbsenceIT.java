@@ -4,6 +4,7 @@ import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.compat.ForkedCommand;
+import io.millrace.compat.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -204,6 +205,65 @@ class StandbyAbsenceIT {
                             .assertSucceeded()
                             .out())
                     .contains("string");
+        }
+    }
+
+    @Test
+    void statusNamesAGapAndARewindEndsTheAccessThatOnlyTheFormerPrimaryGave() {
+        try (var east = Region.single("absence-east");
+                var west = Region.single("absence-west")) {
+            east.write("orders", List.of("a"));
+            grant(east, "ann");
+            west.follow(east);
+            west.awaitCut();
+
+            west.kill();
+            east.write("orders", List.of("b", "c"));
+            east.millrace("topic", "purge", "orders").assertSucceeded();
+            east.write("orders", List.of("d"));
+            west.startAgain();
+            west.awaitStatus(
+                    "orders: Partition 0: The primary has deleted the offsets 1 to 2 before they were copied.");
+            west.awaitCut();
+            assertThat(west.read("orders")).containsExactly("a", "d");
+
+            west.kill();
+            grant(east, "bob");
+            east.kill();
+            west.startAgain();
+            west.millrace("standby", "promote", "--force").assertSucceeded();
+            grant(west, "carl");
+            east.startAgain();
+            east.follow(west, "--rewind");
+
+            awaitUsers(east, "ann", "carl");
+        }
+    }
+
+    @Test
+    void formerPrimaryThatWasNotToldOfThePromotionRewindsOnlyTheChosenTopics() {
+        try (var east = Region.single("absence-east");
+                var west = Region.single("absence-west")) {
+            List.of("orders", "orders.test", "private").forEach(topic -> east.write(topic, List.of("a")));
+            grant(east, "ann");
+            west.follow(east, "--topic", "orders*", "--exclude", "*.test");
+            west.awaitCut();
+            east.kill();
+            west.millrace("standby", "promote", "--force").assertSucceeded();
+            west.write("orders", List.of("b"));
+            // West does not know the new address.
+            east.cluster().broker(0).listenOn("PLAINTEXT://127.0.0.1:" + FreePort.next());
+            east.startAgain();
+
+            assertThat(east.follow(west, "--rewind").out()).contains("It copies orders* but *.test");
+
+            east.awaitCut();
+            assertThat(east.read("orders")).containsExactly("a", "b");
+            for (String own : List.of("orders.test", "private")) {
+                east.write(own, List.of("own"));
+                assertThat(east.read(own)).containsExactly("a", "own");
+            }
+            awaitUsers(east, "ann");
         }
     }
 

@@ -5,6 +5,7 @@ import static io.millrace.cli.command.AdminCommand.allTopicNames;
 import static io.millrace.cli.command.AdminCommand.await;
 import static io.millrace.cli.command.AdminCommand.describePartitions;
 
+import io.millrace.client.TransactionListings;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -61,7 +62,7 @@ final class HangingTransactions {
         var options = new ListTransactionsOptions()
                 .filterProducerIds(
                         open.stream().map(OpenTransaction::producerId).collect(Collectors.toSet()));
-        List<String> ids = await(admin.listTransactions(options).all()).stream()
+        List<String> ids = TransactionListings.read(admin, options).stream()
                 .map(TransactionListing::transactionalId)
                 .toList();
         Collection<TransactionDescription> known =

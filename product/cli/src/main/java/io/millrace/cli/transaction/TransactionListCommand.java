@@ -4,6 +4,7 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.transaction.HangingTransactions.OpenTransaction;
+import io.millrace.client.TransactionListings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -52,8 +53,7 @@ final class TransactionListCommand extends AdminCommand {
         if (filter.openForSeconds >= 0) {
             options.filterOnDuration(TimeUnit.SECONDS.toMillis(filter.openForSeconds));
         }
-        List<TransactionListing> transactions =
-                new ArrayList<>(await(admin.listTransactions(options).all()));
+        List<TransactionListing> transactions = new ArrayList<>(TransactionListings.read(admin, options));
         if (filter.openForSeconds >= 0) {
             transactions.removeIf(transaction -> !TransactionDescribeCommand.isOpen(transaction.state()));
         }

@@ -3,6 +3,7 @@ package io.millrace.migration.backup;
 import static io.millrace.client.AdminResponses.await;
 
 import io.millrace.client.Pieces;
+import io.millrace.client.TransactionListings;
 import io.millrace.client.TransactionalProducers;
 import io.millrace.migration.cluster.ClusterSnapshot;
 import io.millrace.migration.cluster.TransferWarnings;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.KafkaException;
@@ -107,7 +109,7 @@ final class ConsistentSnapshot {
     }
 
     private static Map<String, Stage> stages(Admin admin) {
-        List<String> ids = await(admin.listTransactions().all()).stream()
+        List<String> ids = TransactionListings.read(admin, new ListTransactionsOptions()).stream()
                 .map(TransactionListing::transactionalId)
                 .toList();
         Map<String, Stage> stages = new HashMap<>();

@@ -3,6 +3,7 @@ package io.millrace.standby.director;
 import io.millrace.client.AdminResponses;
 import io.millrace.client.OffsetReader;
 import io.millrace.client.Pieces;
+import io.millrace.client.TransactionListings;
 import io.millrace.migration.records.PartitionRange;
 import io.millrace.migration.records.RawBatches;
 import io.millrace.protocol.RecordBatchFormat;
@@ -64,7 +65,7 @@ record LogSteps(Clusters clusters) {
     void fence(Step.Side side, Optional<Set<Long>> producerIds) {
         Admin admin = clusters.of(side).admin();
         var options = new ListTransactionsOptions().filterProducerIds(producerIds.orElse(Set.of()));
-        List<String> ids = AdminResponses.await(admin.listTransactions(options).all()).stream()
+        List<String> ids = TransactionListings.read(admin, options).stream()
                 .map(TransactionListing::transactionalId)
                 .toList();
         Pieces.of(ids, String::length)

@@ -36,7 +36,7 @@ import picocli.CommandLine.Model.CommandSpec;
 class ConfirmationTest {
     /** These change nothing, only add something, or have a command that undoes them. */
     private static final List<String> HARMLESS = names("""
-            start, produce, consume, replay, sql, export, migrate, backup, restore, doctor, login, logout, whoami, completion, connect,
+            start, produce, consume, find, replay, sql, export, migrate, backup, restore, doctor, login, logout, whoami, completion, connect,
             topic create, topic list, topic describe, topic top, topic writers, topic pin, topic deleted, topic undelete,
             topic unknown, topic adopt, group list, group describe, group lag, queue create, queue redrive,
             schema register, schema list, schema show, schema check, schema diff, schema compatibility,
@@ -46,13 +46,13 @@ class ConfirmationTest {
             quota set, quota list, quota remove, standby status, standby trust, log dump, log tail, log verify,
             bench, bench produce, bench consume, bench latency, connect plugin add, connect plugin list,
             connector create, connector list, connector describe, connector offsets, connector pause, connector stop,
-            connector resume, connector restart, context set, context use, context list""");
+            connector resume, connector restart, table create, table status, context set, context use, context list""");
 
     /** These need more than a single running broker, or files of the user. */
     private static final List<String> WITHOUT_CASE = names("""
             topic discard, topic give-up, cluster upgrade, cluster recover, cluster remove, cluster rebalance, cluster drain,
             connector reset, connector delete, standby create, standby promote, acl activate, apply,
-            context delete, connect plugin remove""");
+            context delete, connect plugin remove, table delete""");
 
     private static final String QUESTION = "Continue? [y/N]";
 

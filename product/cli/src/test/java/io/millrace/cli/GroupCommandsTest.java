@@ -165,7 +165,7 @@ class GroupCommandsTest {
                     .contains("has active members");
             run(ExitCode.NOT_FOUND, "group delete " + group + " --topic=");
             assertThat(run("group delete " + group + " --dry-run --topic " + old))
-                    .containsPattern(old + " +0 +1\n")
+                    .containsPattern(old + "-0 at offset 1\n")
                     .doesNotContain("jobs");
             run("group delete " + group + " --topic " + old);
 

@@ -109,6 +109,18 @@ class PairRacesTest {
         assertThat(west.disk.saved.points().get(ORDERS)).extracting("end").isEqualTo(savedEnd);
     }
 
+    /** Only a cut shows that the leaders on other brokers have truncated their logs, which opens transactions again. */
+    @Test
+    void promotionTakesACutBeforeItLooksForOpenTransactions() {
+        var _ = rounds();
+        pair.promote(west, new PromoteStandbyCall.Request(true));
+        runUntil(_ -> phase() == StandbyLink.Phase.PROMOTED);
+        assertThat(rounds())
+                .filteredOn(step -> step instanceof Step.TakeCut || step instanceof Step.ReadProducers)
+                .first()
+                .isInstanceOf(Step.TakeCut.class);
+    }
+
     @Test
     void statusNamesAGapUntilThePromotion() {
         var _ = rounds();

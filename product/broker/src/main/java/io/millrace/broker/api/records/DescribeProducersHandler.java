@@ -59,13 +59,19 @@ public record DescribeProducersHandler(Replicas replicas) implements ApiHandler<
         if (partition.isOffline()) {
             return CompletableFuture.completedFuture(setError(partitionResponse, Errors.KAFKA_STORAGE_ERROR));
         }
-        return partition.log().thenCompose(PartitionLog::producers).handle((producers, failure) -> {
-            if (failure != null) {
-                return setError(partitionResponse, Errors.forException(failure));
-            }
-            return partitionResponse.setActiveProducers(
-                    producers.stream().map(DescribeProducersHandler::state).toList());
-        });
+        // A truncation can open a transaction again, which the promotion of a standby has to find.
+        return partition
+                .logAfterTruncation()
+                .thenCompose(_ -> partition.log())
+                .thenCompose(PartitionLog::producers)
+                .handle((producers, failure) -> {
+                    if (failure != null) {
+                        return setError(partitionResponse, Errors.forException(failure));
+                    }
+                    return partitionResponse.setActiveProducers(producers.stream()
+                            .map(DescribeProducersHandler::state)
+                            .toList());
+                });
     }
 
     private static PartitionResponse setError(PartitionResponse partitionResponse, Errors error) {

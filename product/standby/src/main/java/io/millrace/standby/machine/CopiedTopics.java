@@ -218,16 +218,15 @@ final class CopiedTopics {
             }
             changes.add(StateParts.COPY_DELAYS.set(
                     topic.name(), new CopyDelays(Optional.of(sinceMs), before.settings(), before.purge())));
+            String cause = CopyQueries.hasNoSource(at.image(), topic)
+                    ? "The rewind has put its records aside. The primary lacked it then"
+                    : "The primary has deleted it";
             notes.put(
                     topic.name(),
                     primary.topics().containsKey(topic.name()) && isSelected(topic.name())
-                            ? TopicNote.stopped("The primary has deleted it, and has a new topic of this name. " + kept
+                            ? TopicNote.stopped(cause + ", and has a new topic of this name. " + kept
                                     + ". To copy the new one now, delete it here.")
-                            : new TopicNote(
-                                    CopyRow.State.DELETED,
-                                    "The primary has deleted it. " + kept + '.',
-                                    "The primary has deleted it.",
-                                    0));
+                            : new TopicNote(CopyRow.State.DELETED, cause + ". " + kept + '.', cause + '.', 0));
         }
         return at.storeNewer(changes, () -> due.isEmpty() ? then.get() : new Step.DeleteTopics(due, then));
     }

@@ -41,6 +41,11 @@ final class CopyQueries {
                 .toList();
     }
 
+    /** Whether the primary lacked a topic when it became a copy. {@link TopicStep} gives such a copy its own id as the source. */
+    static boolean hasNoSource(ClusterImage image, TopicImage topic) {
+        return StandbyMarks.of(image, topic.name()).sourceId().equals(topic.id().toString());
+    }
+
     static List<TopicPartition> partitions(String topic, int count) {
         return IntStream.range(0, count)
                 .mapToObj(index -> new TopicPartition(topic, index))

@@ -11,6 +11,7 @@ import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.StateParts;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.standby.CopyMark;
+import io.millrace.metadata.standby.CopyRow;
 import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.system.Amounts;
@@ -38,6 +39,12 @@ public final class StatusReport {
     private static final long SWITCH_LAG_MS_MAX = 30_000;
 
     private static final int NAMES_MAX = 20;
+
+    /** The state of a topic that neither takes nor copies records, as in a former primary before its rewind. */
+    private static final String READ_ONLY = "read-only";
+
+    /** The state of a topic that a rewind has emptied, because the primary lacks it. */
+    private static final String REWOUND = "rewound";
 
     private StatusReport() {}
 
@@ -228,11 +235,19 @@ public final class StatusReport {
         }
         return new StandbyStatus.Topic(
                 topic.name(),
-                note.state().word(),
+                state(image, topic, note),
                 isLagKnown ? lag : StandbyStatus.UNKNOWN,
                 isLagKnown && isRiskKnown ? atRisk : StandbyStatus.UNKNOWN,
                 problem.toString().strip(),
                 note.heldBack(true));
+    }
+
+    private static String state(ClusterImage image, TopicImage topic, TopicNote note) {
+        if (note.state() == CopyRow.State.DELETED && CopyQueries.hasNoSource(image, topic)) {
+            return REWOUND;
+        }
+        boolean isHeld = StandbyMarks.of(image, topic.name()).role() == CopyMark.Role.HELD;
+        return isHeld && !note.isStopped() ? READ_ONLY : note.state().word();
     }
 
     /** Joins the parts of all brokers: the director's, and the topics that leaders have stopped. */

@@ -38,10 +38,25 @@ public final class ReadOnly {
     /** Returns the reason why a former primary creates no topic of this name: the new primary would lack its records. */
     public static Optional<String> newTopic(ClusterImage image, String topic) {
         return linkOfFormerPrimary(image)
-                .filter(link ->
-                        !InternalTopics.isReserved(topic) && link.selection().test(topic))
+                .filter(link -> belongsToPrimary(link, topic))
                 .map(link -> "This cluster is no longer the primary. Create the topic " + topic + " on "
                         + link.primaryAddress() + '.');
+    }
+
+    /**
+     * Returns the reason why a standby does not create a topic automatically: it would acknowledge the records of a producer that has the wrong
+     * address. Topics outside the link are this cluster's own.
+     */
+    public static Optional<String> automaticTopic(ClusterImage image, String topic) {
+        return StandbyMarks.link(image)
+                .filter(link -> belongsToPrimary(link, topic))
+                .map(
+                        link -> "This cluster is a standby, and does not create the topic " + topic
+                                + " automatically. Write to its primary, or run 'millrace topic create' for a topic of its own.");
+    }
+
+    private static boolean belongsToPrimary(StandbyLink link, String topic) {
+        return !InternalTopics.isReserved(topic) && link.selection().test(topic);
     }
 
     /** Whether groups cannot commit offsets for a topic, because the new primary would not get them. Readers of a standby can. */

@@ -9,6 +9,7 @@ import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.MetadataLog.Applied;
+import io.millrace.metadata.ReadOnly;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.SchemasTopicRules;
 import io.millrace.metadata.config.TeamRanges;
@@ -18,6 +19,7 @@ import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.metadata.controller.ReplicaPlacement;
 import io.millrace.protocol.ConnectTopics;
 import io.millrace.security.acl.ClientAccess;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -162,6 +164,12 @@ public final class AutoTopics {
 
     /** @param setting the key that lets the broker create the topic */
     private Errors submitFor(ClientAccess client, CreatableTopic request, String setting) {
+        Optional<String> refusal = ReadOnly.automaticTopic(metadata.image(), request.name());
+        if (refusal.isPresent()) {
+            // Clients retry after this error, so a consumer finds the topic when it has been copied.
+            logRefusal(request.name(), new Refused(Errors.UNKNOWN_TOPIC_OR_PARTITION, refusal.get()));
+            return Errors.UNKNOWN_TOPIC_OR_PARTITION;
+        }
         return submit(
                 request,
                 Uuid.randomUuid(),

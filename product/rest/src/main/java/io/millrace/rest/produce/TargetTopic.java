@@ -1,5 +1,6 @@
 package io.millrace.rest.produce;
 
+import io.millrace.metadata.ReadOnly;
 import io.millrace.metadata.TopicImage;
 import io.millrace.rest.RestCall;
 import io.millrace.rest.RestException;
@@ -37,7 +38,8 @@ record TargetTopic(RestCall call, String name) {
     }
 
     private CompletableFuture<TopicImage> create() {
-        if (!call.sources().createsTopics().getAsBoolean()) {
+        if (!call.sources().createsTopics().getAsBoolean()
+                || ReadOnly.automaticTopic(call.image(), name).isPresent()) {
             throw RestCall.unknownTopic(name);
         }
         var request = new MetadataRequestData()

@@ -6,12 +6,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.millrace.broker.api.TestCluster;
 import io.millrace.broker.topics.AutoTopics;
+import io.millrace.metadata.MetadataCommand.ChangeStandby;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.StaticConfig;
+import io.millrace.metadata.standby.StandbyLink;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -102,6 +105,26 @@ class MetadataHandlerTest {
         TestCluster.send(handler(false), 9, named("unwanted"), MetadataResponseData.class);
         cluster.create("behind-it", 1);
         assertThat(cluster.metadata.image().topic("unwanted")).isEmpty();
+    }
+
+    @Test
+    void standbyCreatesTheTopicsOfItsLinkOnlyExplicitly() throws Exception {
+        var link = Optional.of(new StandbyLink(
+                "primary", Map.of(), Map.of(), List.of(), List.of("local"), 1, false, StandbyLink.Phase.FOLLOWING));
+        cluster.metadata
+                .submit(new ChangeStandby(Optional.empty(), link, List.of()))
+                .join();
+
+        assertThat(topic(send(9, named("stray", "local")), "stray").errorCode())
+                .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+        cluster.create("explicit", 1);
+        assertThat(cluster.metadata.image().topics().keySet()).containsExactlyInAnyOrder("local", "explicit");
+
+        cluster.metadata
+                .submit(new ChangeStandby(link, Optional.empty(), List.of()))
+                .join();
+        send(9, named("stray"));
+        await().until(() -> cluster.metadata.image().topic("stray").isPresent());
     }
 
     @Test

@@ -235,6 +235,7 @@ class StandbyGuardsIT {
             standby.awaitCut();
 
             standby.millrace("config", "set", "log.retention.ms=3600000").assertSucceeded();
+            standby.millrace("topic", "create", "own", "-p", "1").assertSucceeded();
             writeOldRecord(standby, "own");
             Awaitility.await()
                     .atMost(Region.LIMIT)

@@ -100,7 +100,8 @@ class Timeline {
     /** @type {TimelineEntry[]} */
     const entries = [];
     this.#stop.hidden = false;
-    [this.#problems, this.#rows].forEach(place => show(place));
+    show(this.#problems);
+    show(this.#rows);
     show(this.#status, 'Searching…');
     try {
       for (let request = query; run === this.#run;) {

@@ -55,7 +55,7 @@ class StateFieldsTest {
                         "32 String (Optional<Long> Map<String (String long)> Optional<(List<Long> long)>)",
                         "33 TopicPartition (long long)",
                         "40 String (String String String (String String String boolean String) String String"
-                                + " (long long long long long) String)");
+                                + " (long long long long long long) String)");
     }
 
     private static String layout(Type type) {

@@ -1,6 +1,7 @@
 package io.millrace.api.find;
 
 import io.millrace.metadata.InternalTopics;
+import io.millrace.system.Wildcards;
 import java.util.regex.Pattern;
 
 /** The name of a topic, in which {@code *} stands for any text. No topic has that character in its name. */
@@ -27,18 +28,7 @@ public record TopicPattern(String text) {
 
     /** A wildcard never matches the topics of the brokers or of Kafka Connect. */
     public boolean matches(String topic) {
-        if (!hasWildcard()) {
-            return text.equals(topic);
-        }
-        String[] parts = text.split("\\*", -1);
-        int at = topic.startsWith(parts[0]) ? parts[0].length() : -1;
-        for (int i = 1; i < parts.length - 1 && at >= 0; i++) {
-            int found = topic.indexOf(parts[i], at);
-            at = found < 0 ? -1 : found + parts[i].length();
-        }
-        return at >= 0
-                && topic.substring(at).endsWith(parts[parts.length - 1])
-                && !InternalTopics.isOfBrokersOrWorkers(topic);
+        return Wildcards.matcher(text).test(topic) && !(hasWildcard() && InternalTopics.isOfBrokersOrWorkers(topic));
     }
 
     /** The error for a pattern without topics. */

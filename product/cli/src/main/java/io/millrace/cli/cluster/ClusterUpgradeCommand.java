@@ -59,7 +59,9 @@ final class ClusterUpgradeCommand extends AdminCommand {
                 "level",
                 execute ? levels.highestCommon() : levels.cluster(),
                 "possible",
-                levels.highestCommon());
+                levels.highestCommon(),
+                "unanswered",
+                levels.unanswered(brokers));
     }
 
     private String text(FeatureLevels levels, Collection<Node> brokers, boolean executed) {

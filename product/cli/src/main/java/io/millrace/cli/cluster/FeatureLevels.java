@@ -86,16 +86,21 @@ record FeatureLevels(int cluster, Map<Integer, Integer> supported) {
                 + ". Finish the upgrade, and then run: millrace cluster upgrade --yes");
     }
 
+    /** Returns the ids of the brokers whose levels are unknown. */
+    List<Integer> unanswered(Collection<Node> brokers) {
+        return brokers.stream()
+                .map(Node::id)
+                .filter(id -> !supported.containsKey(id))
+                .toList();
+    }
+
     /**
      * Says which brokers support {@link #highestCommon}. The version of a broker that does not respond is unknown.
      *
      * @param brokers all brokers of the cluster, also fenced ones
      */
     String support(Collection<Node> brokers) {
-        List<Integer> absent = brokers.stream()
-                .map(Node::id)
-                .filter(id -> !supported.containsKey(id))
-                .toList();
+        List<Integer> absent = unanswered(brokers);
         return absent.isEmpty()
                 ? "All brokers support feature level " + highestCommon() + '.'
                 : "The responding brokers support feature level " + highestCommon()

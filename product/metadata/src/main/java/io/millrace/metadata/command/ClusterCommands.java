@@ -93,7 +93,7 @@ final class ClusterCommands {
                         Errors.INVALID_UPDATE_VERSION,
                         "Broker " + broker.id() + " does not support feature level " + level + ", only "
                                 + broker.featureLevels().oldest() + " to "
-                                + broker.featureLevels().latest() + ". Upgrade it first");
+                                + broker.featureLevels().latest() + ". Start it with the new program first");
             }
         }
         ImageBuilder next = atLevel(image, level);

@@ -37,6 +37,9 @@ class FeatureLevelIT {
             var halfway = second.millrace("cluster", "upgrade", "--yes");
             assertThat(halfway.exitCode()).isEqualTo(1);
             assertThat(halfway.err()).contains("stays at feature level " + OLD, "new program on broker 0");
+            assertThat(second.millrace("cluster", "upgrade", "--dry-run", "--json")
+                            .out())
+                    .contains("\"possible\":" + OLD, "\"unanswered\":[]");
 
             first.stop();
             first.featureLevel(NEW);

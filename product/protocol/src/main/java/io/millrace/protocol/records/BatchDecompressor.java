@@ -26,7 +26,7 @@ import org.xerial.snappy.SnappyError;
  * reason: {@link RecordStream} then decides whether the batch is valid. Used by one thread between {@link #borrow} and {@link #close}.
  */
 public final class BatchDecompressor implements AutoCloseable {
-    public static final int BATCH_BYTES_MAX = 128 << 10;
+    public static final int BATCH_BYTES_MAX = 512 << 10;
     public static final int DECOMPRESSED_BYTES_MAX = 2 << 20;
 
     /** The context keeps a buffer as large as the window. Levels up to 19 stay within this. */

@@ -84,7 +84,7 @@ class QuickValidationTest {
     @ParameterizedTest
     @EnumSource(Usual.class)
     void leavesLargeBatchesToTheConversion(Usual form) {
-        for (ByteBuffer plain : new ByteBuffer[] {plain(200_000, 200_000), plain(0, 2_200_000)}) {
+        for (ByteBuffer plain : new ByteBuffer[] {plain(600_000, 600_000), plain(0, 2_200_000)}) {
             ByteBuffer batch = form.batch(plain);
 
             assertThat(accepts(batch)).isFalse();
@@ -97,6 +97,11 @@ class QuickValidationTest {
     void limitsTheWorkForAFewBytes() {
         assertThat(accepts(Usual.ZSTD_STREAM.batch(plain(0, 60_000)))).isTrue();
         assertThat(accepts(Usual.ZSTD_STREAM.batch(plain(0, 70_000)))).isFalse();
+    }
+
+    @Test
+    void acceptsTheBatchesOfAProducerThatIsTunedForLogs() {
+        assertThat(accepts(Usual.ZSTD_STREAM.batch(plain(256_000, 1_200_000)))).isTrue();
     }
 
     @Test

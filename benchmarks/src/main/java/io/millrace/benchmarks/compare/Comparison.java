@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 
 /** Puts the same loads on Apache Kafka and Millrace in turn, so that both see the same state of the machine. */
 final class Comparison {
@@ -27,12 +28,12 @@ final class Comparison {
         }
         try (var pageCache = new FullPageCache(Options.path("data"), mode)) {
             var measurements = new Measurements(pageCache, period);
-            List<Measurements.Point> points = (brokers == 1
-                            ? measurements.ofOneBroker()
-                            : measurements.ofThreeBrokers())
-                    .stream()
-                            .filter(point -> Options.selects("loads", point.name()))
-                            .toList();
+            List<Measurements.Point> points = Stream.of(
+                            brokers == 1 ? measurements.ofOneBroker() : measurements.ofThreeBrokers(),
+                            measurements.ofBulkData())
+                    .flatMap(List::stream)
+                    .filter(point -> Options.selects("loads", point.name()))
+                    .toList();
             if (!points.isEmpty()) {
                 if (pageCache.probe() != mode) {
                     System.err.println("This machine does not keep a full page cache, so one is emulated.");

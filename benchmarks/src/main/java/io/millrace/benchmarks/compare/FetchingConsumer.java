@@ -6,7 +6,7 @@ import io.millrace.protocol.wire.WireConnection;
 import java.io.IOException;
 import java.util.stream.IntStream;
 
-/** Reads the partitions of a topic that the leader of its first one has, in a fetch session with a consumer's default sizes. Looks at batch headers only. Used by one thread. */
+/** Reads the partitions of a topic that one broker leads, in a fetch session with a consumer's default sizes. Looks at batch headers only. Used by one thread. */
 final class FetchingConsumer implements AutoCloseable {
 
     interface BatchListener {
@@ -17,15 +17,18 @@ final class FetchingConsumer implements AutoCloseable {
     private final boolean repeating;
     private final BatchFetcher fetcher;
 
-    /** @param repeating whether a partition is read again when its end is reached */
+    /** Reads from the leader of the first partition. */
     FetchingConsumer(LoadTopic topic, boolean repeating) throws IOException {
+        this(topic, topic.leaderPorts().getFirst(), repeating);
+    }
 
+    /** @param repeating whether a partition is read again when its end is reached */
+    FetchingConsumer(LoadTopic topic, int leaderPort, boolean repeating) throws IOException {
         this.repeating = repeating;
-        this.connection = LoopbackChannel.connect(topic.leaderPorts().getFirst());
+        this.connection = LoopbackChannel.connect(leaderPort);
         this.fetcher = new BatchFetcher(connection, topic.name(), 1 << 20, 50 << 20);
         IntStream.range(0, topic.partitions())
-                .filter(i ->
-                        topic.leaderPorts().get(i).equals(topic.leaderPorts().getFirst()))
+                .filter(i -> topic.leaderPorts().get(i) == leaderPort)
                 .forEach(i -> fetcher.seek(i, 0));
     }
 

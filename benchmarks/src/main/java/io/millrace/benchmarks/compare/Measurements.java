@@ -2,7 +2,10 @@ package io.millrace.benchmarks.compare;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.ObjDoubleConsumer;
 import org.HdrHistogram.Histogram;
@@ -20,18 +23,22 @@ final class Measurements {
         void run(MeasuredCluster servers, LoadTopic topic, ObjDoubleConsumer<String> figures) throws Exception;
     }
 
-    record Point(String name, boolean durable, Load load, int uncountedFactor) {
+    interface Topics {
+        LoadTopic create(MeasuredCluster servers) throws Exception;
+    }
+
+    record Point(String name, Topics topics, Load load, int uncountedFactor) {
         Point(String name, boolean durable, Load load) {
-            this(name, durable, load, 1);
+            this(name, servers -> servers.createTopic(PARTITIONS, durable), load, 1);
         }
 
         /** For a load with few requests per broker and round. The compilers would take a tenth or more of the CPU in the rounds that count. */
         Point warmedLonger(int factor) {
-            return new Point(name, durable, load, factor);
+            return new Point(name, topics, load, factor);
         }
 
         void measure(MeasuredCluster servers, ObjDoubleConsumer<String> figures) throws Exception {
-            LoadTopic topic = servers.createTopic(PARTITIONS, durable);
+            LoadTopic topic = topics.create(servers);
             ServerProcesses.run("sync");
             load.run(servers, topic, figures);
             servers.deleteTopic(topic);
@@ -62,6 +69,38 @@ final class Measurements {
                 new Point("Three brokers, 16 KB batches, `memory`", false, burst(ProduceLoad.USUAL)).warmedLonger(4),
                 new Point("Three brokers, 1 MB batches, `memory`", false, burst(ProduceLoad.LARGE_BATCHES))
                         .warmedLonger(10));
+    }
+
+    /** Both programs have their defaults, so only Millrace flushes. With a consumer, only the bytes that have reached it count. */
+    List<Point> ofBulkData() {
+        Topics withDefaults = servers -> servers.createTopic(PARTITIONS, Map.of());
+        List<Point> points = new ArrayList<>();
+        for (var size : List.of(
+                Map.entry("16 KB", ProduceLoad.USUAL),
+                Map.entry("128 KB", ProduceLoad.MEDIUM_BATCHES),
+                Map.entry("1 MB", ProduceLoad.LARGE_BATCHES))) {
+            String name = "Bulk, " + size.getKey();
+            points.add(new Point(name, withDefaults, flushed(size.getValue()), 1));
+            points.add(new Point(name + ", with a consumer", withDefaults, consumed(size.getValue()), 1));
+        }
+        return points;
+    }
+
+    private Load consumed(ProduceLoad load) {
+        return (servers, topic, figures) -> {
+            LoadThreads.Rates rates;
+            try (var _ = pageCache.fill();
+                    var _ = load.start(topic, new Recorder(1));
+                    var consumers = new LoadThreads()) {
+                for (int leader : Set.copyOf(topic.leaderPorts())) {
+                    consumers.start(() -> consume(new FetchingConsumer(topic, leader, false), consumers));
+                }
+                consumers.await(SETTLING, Long.MAX_VALUE);
+                rates = consumers.measure(servers.processes(), period);
+            }
+            figures.accept(CPU, rates.cpuSecondsPerGb());
+            figures.accept("MB/s", rates.mbPerSecond());
+        };
     }
 
     /** Sends many small requests, so that the servers' code is compiled. */
@@ -113,14 +152,14 @@ final class Measurements {
         }
         ServerProcesses.run("sync");
         try (var threads = new LoadThreads()) {
-            threads.start(() -> consumeRepeatedly(topic, threads));
+            threads.start(() -> consume(new FetchingConsumer(topic, true), threads));
             threads.awaitBytes(2 * bytes);
             figures.accept(CPU, threads.measure(servers.processes(), period).cpuSecondsPerGb());
         }
     }
 
-    private static void consumeRepeatedly(LoadTopic topic, LoadThreads threads) throws IOException {
-        try (var consumer = new FetchingConsumer(topic, true)) {
+    private static void consume(FetchingConsumer consumer, LoadThreads threads) throws IOException {
+        try (consumer) {
             while (threads.isRunning()) {
                 consumer.poll((_, _, bytes) -> threads.moved(bytes));
             }

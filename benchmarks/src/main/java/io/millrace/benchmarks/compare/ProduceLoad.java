@@ -21,6 +21,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 record ProduceLoad(int recordsPerBatch, int recordBytes, int inFlight, boolean sharesPartitions) {
 
     static final ProduceLoad USUAL = new ProduceLoad(15, 1024, 5, false);
+    static final ProduceLoad MEDIUM_BATCHES = new ProduceLoad(125, 1024, 5, false);
     static final ProduceLoad LARGE_BATCHES = new ProduceLoad(1000, 1024, 2, false);
 
     private MemoryRecords batch() {

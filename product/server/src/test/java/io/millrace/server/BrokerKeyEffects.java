@@ -183,7 +183,7 @@ final class BrokerKeyEffects {
         add("http.allowed.origins", "http://A:80", config -> config.rest().allows("http://a"), true);
         add("http.request.max.bytes", "5000", config -> config.rest().bodyBytesMax(), 5000);
         add("metrics.listen", "9464", config -> config.metrics().isPresent(), true);
-        addValue("num.network.threads", "24", values -> NetworkSettings.eventLoops(values, 32), 24);
+        addValue("num.network.threads", "28", values -> NetworkSettings.eventLoops(values, 32), 28);
         add("socket.request.max.bytes", "5000", network.andThen(NetworkConfig::requestBytesMax), 5000);
         add("socket.send.buffer.bytes", "5000", network.andThen(NetworkConfig::sendBufferBytes), 5000);
         add("socket.receive.buffer.bytes", "5000", network.andThen(NetworkConfig::receiveBufferBytes), 5000);

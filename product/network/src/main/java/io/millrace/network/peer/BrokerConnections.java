@@ -58,9 +58,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to other brokers, with a {@link BrokerConnectionPool} for each broker and {@link RequestKind}. All connections to
- * one broker share an event loop, so its responses are handled one at a time. The event loops start with the first request. Safe
- * for any thread.
+ * Sends requests to other brokers, with a {@link BrokerConnectionPool} for each broker and {@link RequestKind}. The connections to
+ * one broker share an event loop, except for those of further fetchers. The event loops start with the first request. Safe for any thread.
  */
 public final class BrokerConnections implements LeaderEndpoints, BrokerRequests, AutoCloseable {
     private static final int CONNECT_MS_MAX = 5_000;
@@ -77,7 +76,7 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
     private final @Nullable BrokerKey key;
     private final long responseNanosMax;
     private final int eventLoopsMax;
-    private final Map<Integer, Destination> destinations = new ConcurrentHashMap<>();
+    private final Map<Route, Destination> destinations = new ConcurrentHashMap<>();
 
     /** Resolving a host name can block. */
     private final Executor resolver = new BlockingPool("broker-address", BlockingPool.MANY_TASKS);
@@ -96,6 +95,9 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
     private final ReadWriteLock closing = new ReentrantReadWriteLock();
 
     private boolean closed;
+
+    /** @param lane 0, or a higher number for the connections of a further fetcher */
+    private record Route(int brokerId, int lane) {}
 
     /** @param isRequired whether the connections to a broker need TLS */
     public record Encryption(BrokerTls tls, IntPredicate isRequired) {}
@@ -125,8 +127,27 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
 
     @Override
     public CompletableFuture<FetchedRecords> fetch(int leaderId, FetchRequestData request) {
+        return fetch(new Route(leaderId, 0), request);
+    }
+
+    @Override
+    public LeaderEndpoints forFetcher(int number) {
+        return new LeaderEndpoints() {
+            @Override
+            public CompletableFuture<FetchedRecords> fetch(int leaderId, FetchRequestData request) {
+                return BrokerConnections.this.fetch(new Route(leaderId, number % eventLoopsMax), request);
+            }
+
+            @Override
+            public boolean isArriving(CompletableFuture<FetchedRecords> response) {
+                return BrokerConnections.this.isArriving(response);
+            }
+        };
+    }
+
+    private CompletableFuture<FetchedRecords> fetch(Route route, FetchRequestData request) {
         return submit(
-                leaderId,
+                route,
                 new RequestKind(CopyRequest.of(request) == null ? Sender.FOLLOWER : Sender.REPAIR, ApiKeys.FETCH),
                 encode(ApiKeys.FETCH, FETCH_VERSION, FOLLOWER_CLIENT_ID, null, request),
                 FetchedFrame::decode);
@@ -189,7 +210,7 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
         } catch (RuntimeException notEncodable) {
             return CompletableFuture.failedFuture(notEncodable);
         }
-        return submit(brokerId, kind, encoded, frame -> {
+        return submit(new Route(brokerId, 0), kind, encoded, frame -> {
             // Fields of the response can refer to these bytes for as long as the response is used.
             ByteBuffer bytes = ByteBuffer.allocate(frame.readableBytes());
             frame.readBytes(bytes);
@@ -205,14 +226,15 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
     }
 
     private <T> CompletableFuture<T> submit(
-            int brokerId, RequestKind kind, ByteBuffer frame, ResponseDecoder<T> decoder) {
+            Route route, RequestKind kind, ByteBuffer frame, ResponseDecoder<T> decoder) {
         closing.readLock().lock();
         try {
             if (closed) {
-                return CompletableFuture.failedFuture(shuttingDown(brokerId));
+                return CompletableFuture.failedFuture(shuttingDown(route.brokerId()));
             }
             ResponseFuture<T> response = new ResponseFuture<>(decoder);
-            Destination broker = destinations.computeIfAbsent(brokerId, id -> new Destination(id, nextEventLoop()));
+            Destination broker =
+                    destinations.computeIfAbsent(route, _ -> new Destination(route.brokerId(), nextEventLoop()));
             broker.loop.execute(() -> broker.pool(kind).send(frame, response));
             return response;
         } finally {

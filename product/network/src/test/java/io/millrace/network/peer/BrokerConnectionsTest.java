@@ -13,12 +13,14 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
@@ -107,6 +109,30 @@ class BrokerConnectionsTest {
             assertThatThrownBy(() -> toFenced.get(60, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
             assertThat(toUnfenced).isNotDone();
             assertThat(ofOtherKind).isNotDone();
+        }
+    }
+
+    @Test
+    void servesTheFetchersOfOneLeaderOnDifferentEventLoops() throws Exception {
+        List<CompletableFuture<Thread>> threads = new ArrayList<>();
+        try (var silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+                var client = new BrokerConnections(
+                        0,
+                        _ -> Optional.of((InetSocketAddress) silent.getLocalSocketAddress()),
+                        _ -> false,
+                        null,
+                        null,
+                        1_000,
+                        2)) {
+            for (int fetcher = 0; fetcher < 3; fetcher++) {
+                threads.add(client.forFetcher(fetcher)
+                        .fetch(BROKER, new FetchRequestData())
+                        .handle((_, _) -> Thread.currentThread()));
+            }
+
+            assertThat(threads.get(0).get(60, TimeUnit.SECONDS))
+                    .isNotEqualTo(threads.get(1).get(60, TimeUnit.SECONDS))
+                    .isEqualTo(threads.get(2).get(60, TimeUnit.SECONDS));
         }
     }
 

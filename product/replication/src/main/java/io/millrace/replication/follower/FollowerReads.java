@@ -2,6 +2,7 @@ package io.millrace.replication.follower;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.message.FetchRequestData;
 
@@ -15,25 +16,34 @@ public final class FollowerReads implements LeaderEndpoints {
 
     private final LeaderEndpoints leaders;
     private final LongSupplier nanoTime;
-    private volatile long lastReadNanos;
+    private final AtomicLong lastReadNanos;
 
     public FollowerReads(LeaderEndpoints leaders, LongSupplier nanoTime) {
+        this(leaders, nanoTime, new AtomicLong(nanoTime.getAsLong() - RECENT_NANOS));
+    }
+
+    private FollowerReads(LeaderEndpoints leaders, LongSupplier nanoTime, AtomicLong lastReadNanos) {
         this.leaders = leaders;
         this.nanoTime = nanoTime;
-        this.lastReadNanos = nanoTime.getAsLong() - RECENT_NANOS;
+        this.lastReadNanos = lastReadNanos;
     }
 
     /** Notes that a consumer reads from a follower. */
     public void read() {
-        lastReadNanos = nanoTime.getAsLong();
+        lastReadNanos.set(nanoTime.getAsLong());
     }
 
     @Override
     public CompletableFuture<FetchedRecords> fetch(int leaderId, FetchRequestData request) {
-        if (nanoTime.getAsLong() - lastReadNanos < RECENT_NANOS) {
+        if (nanoTime.getAsLong() - lastReadNanos.get() < RECENT_NANOS) {
             request.setMaxWaitMs(Math.min(WAIT_MS_MAX, request.maxWaitMs()));
         }
         return leaders.fetch(leaderId, request);
+    }
+
+    @Override
+    public LeaderEndpoints forFetcher(int number) {
+        return new FollowerReads(leaders.forFetcher(number), nanoTime, lastReadNanos);
     }
 
     @Override

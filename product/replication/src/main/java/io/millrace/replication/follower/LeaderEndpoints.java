@@ -17,6 +17,11 @@ public interface LeaderEndpoints {
      */
     CompletableFuture<FetchedRecords> fetch(int leaderId, FetchRequestData request);
 
+    /** Returns the endpoints for one of a leader's fetchers. The responses to different fetchers may be received in parallel. */
+    default LeaderEndpoints forFetcher(int number) {
+        return this;
+    }
+
     /** Whether the first bytes of this response have been received: the leader no longer holds the fetch back. */
     default boolean isArriving(CompletableFuture<FetchedRecords> response) {
         return false;

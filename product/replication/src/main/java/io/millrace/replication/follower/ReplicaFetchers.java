@@ -60,7 +60,8 @@ public final class ReplicaFetchers {
     private List<ReplicaFetcher> createFetchers(int leader) {
         List<ReplicaFetcher> fetchers = new ArrayList<>();
         for (int i = 0; i < fetchersPerLeader; i++) {
-            fetchers.add(new ReplicaFetcher(leader, environment, config, throttle, keeper, replicaState));
+            ReplicationEnvironment own = environment.with(environment.leaders().forFetcher(i));
+            fetchers.add(new ReplicaFetcher(leader, own, config, throttle, keeper, replicaState));
         }
         return fetchers;
     }

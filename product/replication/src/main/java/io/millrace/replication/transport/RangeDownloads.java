@@ -39,6 +39,11 @@ record RangeDownloads(LeaderEndpoints leaders, BucketRequests requests, Transpor
     }
 
     @Override
+    public LeaderEndpoints forFetcher(int number) {
+        return new RangeDownloads(leaders.forFetcher(number), requests, limits);
+    }
+
+    @Override
     public long overtakeNanos() {
         return OVERTAKE_NANOS;
     }

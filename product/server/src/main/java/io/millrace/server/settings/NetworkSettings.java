@@ -9,7 +9,7 @@ import io.millrace.network.NetworkConfig.ConnectionLimits;
 
 /** Settings of the client port. */
 public final class NetworkSettings {
-    private static final int DEFAULT_EVENT_LOOPS = 8;
+    private static final int EVENT_LOOPS_MIN = 8;
 
     private static final long QUEUED_BYTES_MAX = 512 << 20;
 
@@ -30,7 +30,8 @@ public final class NetworkSettings {
      * written for Kafka is too low here.
      */
     public static int eventLoops(ConfigValues values, int cores) {
-        return Math.min(cores, Math.max(DEFAULT_EVENT_LOOPS, values.intValue(BrokerConfigs.NUM_NETWORK_THREADS)));
+        int byDefault = Math.max(EVENT_LOOPS_MIN, cores * 3 / 4); // the rest is for appends and flushes
+        return Math.min(cores, Math.max(byDefault, values.intValue(BrokerConfigs.NUM_NETWORK_THREADS)));
     }
 
     /** @param plaintextBrokers whether the brokers of the cluster connect to each other without TLS */

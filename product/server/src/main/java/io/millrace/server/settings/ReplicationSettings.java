@@ -16,7 +16,19 @@ public final class ReplicationSettings {
      */
     private static final int POOLED_BYTES_MAX = (4 << 20) - (256 << 10);
 
+    /** The thread that receives from one leader is busy when the whole broker uses about so many cores. */
+    private static final int CORES_PER_FETCHER = 8;
+
     private ReplicationSettings() {}
+
+    /** The fetchers for each leader. */
+    static int fetchers(ConfigValues values) {
+        return fetchers(values, Runtime.getRuntime().availableProcessors());
+    }
+
+    public static int fetchers(ConfigValues values, int cores) {
+        return Math.max(cores / CORES_PER_FETCHER, values.intValue(BrokerReplicationKeys.FETCHERS));
+    }
 
     public static ReplicationConfig replication(ConfigValues values) {
         Selector selector = values.find(BrokerReplicationKeys.SELECTOR_CLASS)
@@ -25,7 +37,7 @@ public final class ReplicationSettings {
                 .orElse(Selector.DEFAULT);
         return new ReplicationConfig(
                 values.longValue(BrokerReplicationKeys.LAG_TIME_MAX_MS),
-                values.intValue(BrokerReplicationKeys.FETCHERS),
+                fetchers(values),
                 new FetchLimits(
                         values.intValue(BrokerReplicationKeys.FETCH_WAIT_MAX_MS),
                         values.intValue(BrokerReplicationKeys.FETCH_MIN_BYTES),

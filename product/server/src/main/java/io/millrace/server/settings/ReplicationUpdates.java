@@ -1,7 +1,6 @@
 package io.millrace.server.settings;
 
 import io.millrace.metadata.config.CordonedLogDirs;
-import io.millrace.metadata.config.keys.BrokerReplicationKeys;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.replication.Replication;
 import io.millrace.server.settings.ReplicationSettings.Throttles;
@@ -27,7 +26,7 @@ public final class ReplicationUpdates implements Consumer<ConfigValues> {
         Throttles throttles = Throttles.of(values);
         replication.throttle(
                 throttles.leader(), throttles.follower(), throttles.addedReplicas(), throttles.automaticMoves());
-        replication.resizeFetchers(values.intValue(BrokerReplicationKeys.FETCHERS));
+        replication.resizeFetchers(ReplicationSettings.fetchers(values));
         moves.cordon(CordonedLogDirs.of(values)::contains);
         if (throttles.logDirMoves() != logDirMoveRate) {
             logDirMoveRate = throttles.logDirMoves();

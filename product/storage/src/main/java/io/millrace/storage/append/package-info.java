@@ -8,7 +8,7 @@
  * </pre>
  *
  * One thread at a time holds the writer role of a log. This is the appender thread of the log directory, or at durability=memory
- * also the thread that brings an append.
+ * also the thread that brings an append. With eight cores or more, further threads join the appender while it is behind.
  *
  * <p>Coordinators, a backlog, and an append that has to flush a file first always use the appender (decision 0007).
  * While a busy segment is preallocated, only the appends of its log wait. A write that finds the disk full is undone

@@ -278,6 +278,10 @@ public final class Volume {
         return flushTimes;
     }
 
+    public long appendedBytes() {
+        return appendedBytes.get();
+    }
+
     public BackgroundRate.Totals totals() {
         return new BackgroundRate.Totals(
                 appendedBytes.get(), flushTimes.buckets().stream().reduce(0L, Long::sum), flushTimes.totalNanos());

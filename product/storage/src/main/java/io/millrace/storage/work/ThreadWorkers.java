@@ -14,6 +14,10 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class ThreadWorkers implements Workers {
     private static final int TASKS_MAX = 16;
 
+    /** Appends take about a quarter of a busy broker's CPU. */
+    private static final int CORES_PER_APPENDER = 4;
+
+    private final int appendersMax;
     private final ScheduledThreadPoolExecutor timer;
     private final List<Future<?>> periodicTasks = new CopyOnWriteArrayList<>();
     private final Executor periodic = new BlockingPool("storage-repeat", TASKS_MAX);
@@ -24,6 +28,11 @@ public final class ThreadWorkers implements Workers {
     private int tasks;
 
     public ThreadWorkers(String name) {
+        this(name, Runtime.getRuntime().availableProcessors());
+    }
+
+    public ThreadWorkers(String name, int cores) {
+        appendersMax = Math.clamp(cores / CORES_PER_APPENDER, 1, TASKS_MAX);
         timer = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().daemon().name(name + "-timer").factory());
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -38,6 +47,11 @@ public final class ThreadWorkers implements Workers {
     @Override
     public Worker startBefore(Worker next, String name, Worker.Step step) {
         return ((WorkerChain.Link) next).chain().startFirst(name, step);
+    }
+
+    @Override
+    public int appendersMax() {
+        return appendersMax;
     }
 
     @Override

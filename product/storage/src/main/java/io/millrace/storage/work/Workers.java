@@ -13,6 +13,11 @@ public interface Workers extends AutoCloseable {
         return start(name, step);
     }
 
+    /** The number of threads that may append to the logs of one directory at the same time. */
+    default int appendersMax() {
+        return 1;
+    }
+
     /** Returns an executor for tasks that may block. They do not delay the tasks of executors from other calls. */
     Executor blocking();
 

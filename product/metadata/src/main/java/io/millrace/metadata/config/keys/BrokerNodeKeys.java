@@ -120,8 +120,8 @@ final class BrokerNodeKeys {
         return List.of(
                 broker(BrokerConfigs.NUM_NETWORK_THREADS, INT, "3", ValidValues.atLeast(1))
                         .doc("Raises the number of threads that handle requests, up to the number of cores. Without it"
-                                + " a broker has one for each core, and at most 8. Set it on larger machines, in the"
-                                + " configuration file: a dynamic value has no effect.")
+                                + " a broker has one for each core up to 8, and on larger machines three for four"
+                                + " cores. A dynamic value has no effect.")
                         .clusterWide(),
                 broker(BrokerConfigs.SOCKET_REQUEST_MAX_BYTES, INT, "104857600", ValidValues.atLeast(1))
                         .doc("Maximum size of a request in bytes. The broker closes the connection of a larger one."

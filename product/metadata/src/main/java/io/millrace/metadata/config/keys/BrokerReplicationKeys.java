@@ -39,8 +39,8 @@ public final class BrokerReplicationKeys {
                                         + " after all in-sync replicas were down. Raise it before you start a broker from an old copy"
                                         + " of its disk."),
                 broker(FETCHERS, INT, "1", ValidValues.atLeast(1))
-                        .doc("Number of parallel fetches from this broker to each leader. Raise it if followers lag"
-                                + " although disks and network are not busy.")
+                        .doc("Number of parallel fetches from this broker to each leader. A broker has at least one for"
+                                + " eight cores. Raise it if followers lag although disks and network are not busy.")
                         .clusterWide(),
                 broker(FETCH_WAIT_MAX_MS, INT, "500", ValidValues.any())
                         .doc("Maximum time in milliseconds that a follower's fetch waits at the leader for new"

@@ -25,6 +25,9 @@ public abstract class TestPartitionLog implements PartitionLog {
     }
 
     @Override
+    public void expectRead(int reader, long offset) {}
+
+    @Override
     public long lostEndOffset() {
         return -1;
     }

@@ -34,6 +34,13 @@ public interface PartitionLog extends LogView {
     boolean isRecent(long offset);
 
     /**
+     * Keeps the records from this offset on in the page cache, as far as there is room, until the reader has passed them.
+     *
+     * @param reader stays the same between the fetches of one consumer or follower
+     */
+    void expectRead(int reader, long offset);
+
+    /**
      * Returns the end of the records that survive a crash ({@code durability=disk}) or are in the page cache ({@code memory}).
      */
     LogPosition durableEnd();

@@ -4,6 +4,7 @@ import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.AppendOutcome;
 import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.LogConfig;
+import io.millrace.storage.cache.PassedPages;
 import io.millrace.storage.flush.LogFlush;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.LogState.Refusal;
@@ -15,8 +16,10 @@ import io.millrace.storage.producer.ProducerStates;
 import io.millrace.storage.recovery.IncompleteProducers;
 import io.millrace.storage.recovery.RecoveredLog;
 import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentName;
 import io.millrace.storage.segment.SegmentWriter;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
@@ -49,6 +52,7 @@ public final class LogWriter {
     private final ProducerStates producers;
     private final AppendGroup appends;
     private final ActiveSegment active;
+    private final PassedPages passedPages;
     private volatile long producersExpiredMs;
     private boolean paused;
 
@@ -62,6 +66,7 @@ public final class LogWriter {
         this.producers = recovered.producers();
         this.appends = new AppendGroup(volume, directory.flusher().recentWrites(), recovered);
         this.active = new ActiveSegment(this, directory, flush, active);
+        this.passedPages = new PassedPages(state, directory.cache(), volume::steadyMs);
         this.openedMs = volume.steadyMs();
         this.producersExpiredMs = openedMs;
     }
@@ -188,8 +193,17 @@ public final class LogWriter {
             }
             appends.complete();
             active.limitIndexHeap(segment);
+            dropPassedPages();
         }
         return written;
+    }
+
+    private void dropPassedPages() {
+        PassedPages.Range range = passedPages.take();
+        if (range != null) {
+            Path file = SegmentName.path(state.path(), range.segmentBaseOffset(), SegmentName.LOG);
+            volume.helpers().execute(() -> volume.disk().dropCached(file, range.from(), range.bytes()));
+        }
     }
 
     /** Closes unused files after a failure, so that the client's retry finds a file descriptor. */

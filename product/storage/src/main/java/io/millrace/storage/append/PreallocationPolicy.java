@@ -1,7 +1,6 @@
 package io.millrace.storage.append;
 
 import io.millrace.storage.LogConfig;
-import io.millrace.storage.journal.JournalFile;
 import io.millrace.storage.segment.SegmentLimits;
 
 /** Decides when the file of a log is extended, and how far. Used by the thread that holds the log's writer role. */
@@ -9,8 +8,8 @@ final class PreallocationPolicy {
     private static final long CONGESTION_BACKOFF_MS = 200;
     private static final int DISK_STEPS_AHEAD = 32;
 
-    /** Larger writes never go to the journal, and their flushes take longer in preallocated space. */
-    private static final int DISK_WRITE_BYTES_MAX = JournalFile.ENTRY_BYTES_MAX;
+    /** Larger writes rarely go to the journal, and their flushes take longer in preallocated space. */
+    private static final int DISK_WRITE_BYTES_MAX = 64 << 10;
 
     private final BusyPeriod busy;
     private long bytesSinceStep;

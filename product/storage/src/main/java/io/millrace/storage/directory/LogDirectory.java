@@ -4,6 +4,7 @@ import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.append.Appender;
 import io.millrace.storage.append.LogDirWorkers;
 import io.millrace.storage.append.OpenWriters;
+import io.millrace.storage.cache.CacheAllowance;
 import io.millrace.storage.disk.DirectoryCreation;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.OpenFiles;
@@ -44,7 +45,8 @@ public final class LogDirectory {
         LogMaintenance maintenance = new LogMaintenance(volume, found.points(), found.isOutdated(), threads);
         found.deleted().forEach(maintenance::deleteRenamed);
         OpenWriters openWriters = new OpenWriters(volume.config().openFiles().forAppendsMax());
-        this.workers = new LogDirWorkers(volume, appender, openWriters, flusher, maintenance);
+        this.workers = new LogDirWorkers(
+                volume, appender, openWriters, flusher, maintenance, new CacheAllowance(volume.steadyMs()));
     }
 
     /** Locks and opens a directory, and creates it if it does not exist. */

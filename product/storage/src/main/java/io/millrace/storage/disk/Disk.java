@@ -36,6 +36,9 @@ public interface Disk {
      */
     void forceRange(FileChannel file, long from, long bytes) throws IOException;
 
+    /** Frees the page cache of a flushed part of a file, if the system can. Later reads get the same bytes from the disk. */
+    default void dropCached(Path file, long from, long bytes) {}
+
     /** Returns the preallocator for the files below a directory, if their file system gains from one. */
     Optional<Preallocator> preallocator(Path directory) throws IOException;
 

@@ -80,6 +80,18 @@ public final class FileDisk implements Disk {
     }
 
     @Override
+    public void dropCached(Path file, long from, long bytes) {
+        Optional<Libc> libc = LinkedLibc.ifReady();
+        try {
+            if (libc.isPresent()) {
+                libc.get().dropCached(file, from, bytes);
+            }
+        } catch (IOException e) {
+            LOG.debug("Cannot drop pages from the page cache, so Linux evicts them later: {}", e.toString());
+        }
+    }
+
+    @Override
     public Optional<Preallocator> preallocator(Path directory) throws IOException {
         return LinuxPreallocator.of(
                 System.getProperty("os.name"), fileStore(directory).type());

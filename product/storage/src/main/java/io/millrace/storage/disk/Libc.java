@@ -18,14 +18,17 @@ import java.util.Arrays;
 
 /** The functions of Linux's C library that Java does not offer. Safe for any thread. */
 public final class Libc {
+    private static final int O_RDONLY = 0;
     private static final int O_WRONLY = 1;
     private static final int O_CLOEXEC = 0x80000;
+    private static final int POSIX_FADV_DONTNEED = 4;
     private static final int ERROR_TEXT_BYTES_MAX = 1024;
     private static final Charset CHARSET =
             Charset.forName(System.getProperty("native.encoding"), Charset.defaultCharset());
 
     private final MethodHandle open;
     private final MethodHandle fallocate;
+    private final MethodHandle fadvise;
     private final MethodHandle close;
     private final MethodHandle strerror;
 
@@ -39,6 +42,7 @@ public final class Libc {
         open = link(
                 "open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT), errno, Linker.Option.firstVariadicArg(2));
         fallocate = link("fallocate", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG), errno);
+        fadvise = link("posix_fadvise", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
         close = link("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
         strerror = link("strerror", FunctionDescriptor.of(ADDRESS, JAVA_INT));
     }
@@ -51,13 +55,8 @@ public final class Libc {
     /** Allocates a range of an existing file, which grows if the range lies after its end. */
     void allocate(Path file, long from, long bytes) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
-            byte[] name = file.toString().getBytes(CHARSET);
-            MemorySegment terminated = arena.allocateFrom(JAVA_BYTE, Arrays.copyOf(name, name.length + 1));
             MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());
-            int descriptor = (int) call(open, state, terminated, O_WRONLY | O_CLOEXEC);
-            if (descriptor < 0) {
-                throw failure(file, state);
-            }
+            int descriptor = open(file, O_WRONLY, arena, state);
             try {
                 if ((int) call(fallocate, state, descriptor, 0, from, bytes) < 0) {
                     throw failure(file, state);
@@ -66,6 +65,31 @@ public final class Libc {
                 call(close, descriptor);
             }
         }
+    }
+
+    /** Frees the cached pages of a range, except for those that are not written to the disk yet, or in use. */
+    void dropCached(Path file, long from, long bytes) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            int descriptor = open(file, O_RDONLY, arena, arena.allocate(Linker.Option.captureStateLayout()));
+            try {
+                int errno = (int) call(fadvise, descriptor, from, bytes, POSIX_FADV_DONTNEED);
+                if (errno != 0) {
+                    throw new IOException(file + ": " + errorText(errno));
+                }
+            } finally {
+                call(close, descriptor);
+            }
+        }
+    }
+
+    private int open(Path file, int mode, Arena arena, MemorySegment state) throws IOException {
+        byte[] name = file.toString().getBytes(CHARSET);
+        MemorySegment terminated = arena.allocateFrom(JAVA_BYTE, Arrays.copyOf(name, name.length + 1));
+        int descriptor = (int) call(open, state, terminated, mode | O_CLOEXEC);
+        if (descriptor < 0) {
+            throw failure(file, state);
+        }
+        return descriptor;
     }
 
     private IOException failure(Path file, MemorySegment state) {

@@ -38,6 +38,11 @@ public record PatientDisk(Disk disk) implements Disk {
     }
 
     @Override
+    public void dropCached(Path file, long from, long bytes) {
+        disk.dropCached(file, from, bytes);
+    }
+
+    @Override
     public Optional<Preallocator> preallocator(Path directory) throws IOException {
         return disk.preallocator(directory);
     }

@@ -46,6 +46,7 @@ public final class LogState {
     private volatile SealedSegments savedSegments = SealedSegments.NONE;
     private volatile long incompleteProducersFrom = Long.MAX_VALUE;
     private final CachedTail cachedTail;
+    private final ReaderOffsets readers = new ReaderOffsets();
     private volatile int leaderEpoch = -1;
     private final AtomicReference<@Nullable Refusal> refusal = new AtomicReference<>();
     private @Nullable LogListener listener;
@@ -65,7 +66,7 @@ public final class LogState {
         this.config = config;
         this.start = start;
         this.end = end;
-        this.cachedTail = new CachedTail(end.offset());
+        this.cachedTail = new CachedTail(end);
         this.flushTarget = end;
         this.durable = end;
         this.flushed = end;
@@ -297,9 +298,13 @@ public final class LogState {
         return cachedTail;
     }
 
+    public ReaderOffsets readers() {
+        return readers;
+    }
+
     /** Publishes the new end after a write. */
     public void grewTo(LogPosition newEnd) {
-        cachedTail.grew(newEnd.offset(), newEnd.position() - end.position());
+        cachedTail.grew(newEnd, newEnd.position() - end.position());
         end = newEnd;
         changed();
         inform(observer -> observer.appended(newEnd));

@@ -255,6 +255,11 @@ public final class RelocatableLog implements PartitionLog {
     }
 
     @Override
+    public void expectRead(int reader, long offset) {
+        location.log.expectRead(reader, offset);
+    }
+
+    @Override
     public LogPosition end() {
         return location.log.end();
     }

@@ -210,6 +210,10 @@ public final class SegmentedLog {
         return reader.read(offset, maxBytes, reader.locate(limit), atLeastOneBatch);
     }
 
+    void expectRead(int readerId, long offset) {
+        state.readers().fetches(readerId, offset, directory.volume().steadyMs());
+    }
+
     Optional<EpochEnd> endOf(int leaderEpoch, int currentLeaderEpoch) {
         return state.visibleEpochs()
                 .endOf(leaderEpoch, currentLeaderEpoch, state.end().offset());

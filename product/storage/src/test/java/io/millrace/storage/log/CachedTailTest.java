@@ -2,6 +2,7 @@ package io.millrace.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.storage.LogPosition;
 import org.junit.jupiter.api.Test;
 
 class CachedTailTest {
@@ -9,21 +10,22 @@ class CachedTailTest {
 
     @Test
     void coversOnlyWhatWasWrittenSinceTheLogWasOpened() {
-        CachedTail tail = new CachedTail(100);
+        CachedTail tail = new CachedTail(new LogPosition(100, 0, 0));
 
         assertThat(tail.covers(99)).isFalse();
         assertThat(tail.covers(100)).isTrue();
     }
 
     @Test
-    void coversBetweenOnceAndTwiceTheMinimumSize() {
-        CachedTail tail = new CachedTail(0);
+    void coversTheMinimumSizeAndAtMostOneStepMore() {
+        CachedTail tail = new CachedTail(new LogPosition(0, 0, 0));
         int minBatches = CachedTail.MIN_BYTES / BATCH;
         for (int end = 1; end <= 10 * minBatches; end++) {
-            tail.grew(end, BATCH);
+            tail.grew(new LogPosition(end, 0, end * BATCH), BATCH);
 
             assertThat(tail.covers(Math.max(0, end - minBatches))).isTrue();
-            assertThat(tail.covers(end - 2L * minBatches - 1)).isFalse();
+            assertThat(tail.covers(end - minBatches - CachedTail.STEP_BYTES / BATCH - 1L))
+                    .isFalse();
         }
     }
 }

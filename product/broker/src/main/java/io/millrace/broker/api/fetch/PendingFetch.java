@@ -9,6 +9,7 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.RackCause;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogSlice;
+import io.millrace.storage.PartitionLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -180,6 +181,7 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
             mustRespondNow |= hasError;
             return new FetchResult(requested, PartitionReader.error(requested, error), false);
         }
+        expectRead(partition, requested);
         boolean isThrottled = reader.isThrottled(partition, fetcher);
         LogPosition limit =
                 fetchContext.watch(requested, partition, fetcher.isolation(), isThrottled ? 0 : requested.maxBytes());
@@ -203,6 +205,17 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
         boolean isIdle =
                 requested.fetchOffset() >= limit.offset() && !isThrottled && !reader.mayJoin(partition, fetcher);
         return new FetchResult(requested, result, isIdle);
+    }
+
+    /** A follower's fetches come on several connections. */
+    private void expectRead(Partition partition, FetchedPartition requested) {
+        PartitionLog log = partition.logIfOpen();
+        if (log != null) {
+            int id = fetcher instanceof Fetcher.Follower follower
+                    ? follower.brokerId()
+                    : context.connectionId().hashCode();
+            log.expectRead(id, requested.fetchOffset());
+        }
     }
 
     /**

@@ -10,10 +10,13 @@ import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.MetadataCommand.DeleteTopic;
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.protocol.state.StateKind;
+import io.millrace.storage.log.LogState;
+import io.millrace.storage.partition.RelocatableLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
@@ -72,6 +75,22 @@ class FetchHandlerTest {
         assertThat(result.logStartOffset()).isZero();
         assertThat(result.preferredReadReplica()).isEqualTo(-1);
         assertThat(result.abortedTransactions()).isNull();
+    }
+
+    @Test
+    void tellsTheLogWhereTheConsumerContinues() throws Exception {
+        broker.create("t", 1);
+        broker.produce("t", 0, "a");
+        broker.produce("t", 0, "b");
+        LogState log = ((RelocatableLog)
+                        Objects.requireNonNull(broker.partition("t", 0).logIfOpen()))
+                .current()
+                .state();
+
+        send(VERSION_WITH_NAMES, FetchRequests.of("t", 0, 0));
+        send(VERSION_WITH_NAMES, FetchRequests.of("t", 0, 1));
+
+        assertThat(log.readers().lowest(0)).isEqualTo(1);
     }
 
     @Test

@@ -478,6 +478,17 @@ class ConsoleServerTest {
         assertThat(console.send("produce", "{'topic':'by-hand','key':'k1'}")).contains("could miss its key");
         console.post("produce", "{'topic':'by-hand','key':'k1','partition':2}");
         console.post("produce", "{'topic':'by-hand','key':'new','value':'v'}");
+
+        console.createTopic("unwritten", 7);
+        assertThat(console.post("send-again", again.formatted("unwritten", 0))).contains("'sent':0", "--partitioner");
+        int first = KeyPartitioner.CRC32.partition(Utils.utf8("k0"), 3);
+        assertThat(console.post("send-again", "{'topic':'by-crc32','target':'unwritten','records':'" + first + ":0'}"))
+                .contains("'sent':1");
+        int copied = KeyPartitioner.CRC32.partition(Utils.utf8("k0"), 7);
+        assertThat(console.post(
+                        "send-again", "{'topic':'unwritten','target':'unwritten','records':'" + copied + ":0'}"))
+                .as("the copy is in the partition of crc32")
+                .contains("'sent':1");
     }
 
     @Test

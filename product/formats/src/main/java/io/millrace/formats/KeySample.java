@@ -1,5 +1,6 @@
 package io.millrace.formats;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,7 +33,11 @@ public record KeySample(int partitionCount, Set<Key> keys) {
         }
 
         boolean fits(KeyPartitioner partitioner, int partitionCount) {
-            return Objects.requireNonNull(hashes.get(partitioner)) % partitionCount == partition;
+            return partitionBy(partitioner, partitionCount) == partition;
+        }
+
+        int partitionBy(KeyPartitioner partitioner, int partitionCount) {
+            return (int) (Objects.requireNonNull(hashes.get(partitioner)) % partitionCount);
         }
     }
 
@@ -42,8 +47,7 @@ public record KeySample(int partitionCount, Set<Key> keys) {
         if (exact.isPresent() && isLarge()) {
             return exact;
         }
-        Optional<KeyPartitioner> grown =
-                first(each -> IntStream.rangeClosed(1, partitionCount).anyMatch(earlier -> fits(each, earlier)));
+        Optional<KeyPartitioner> grown = first(this::fitsAfterGrowth);
         return grown.filter(KeyPartitioner.MURMUR2::equals).or(() -> exact).or(() -> grown);
     }
 
@@ -61,12 +65,18 @@ public record KeySample(int partitionCount, Set<Key> keys) {
         });
     }
 
-    /** As {@link #partitioner}, but returns nothing if the keys are so few that they could fit by chance. */
-    public Optional<KeyPartitioner> provenPartitioner() {
-        return isLarge() ? partitioner() : Optional.empty();
+    /** Returns all partitioners that can have placed the keys. */
+    List<KeyPartitioner> candidates() {
+        List<KeyPartitioner> exact = all(each -> fits(each, partitionCount));
+        return isLarge() && !exact.isEmpty() ? exact : all(this::fitsAfterGrowth);
     }
 
-    private boolean isLarge() {
+    private boolean fitsAfterGrowth(KeyPartitioner partitioner) {
+        return IntStream.rangeClosed(1, partitionCount).anyMatch(earlier -> fits(partitioner, earlier));
+    }
+
+    /** Returns false if the keys are so few that they could fit by chance. */
+    boolean isLarge() {
         return Math.pow(partitionCount, keys.size()) >= ODDS_MIN;
     }
 
@@ -76,6 +86,10 @@ public record KeySample(int partitionCount, Set<Key> keys) {
     }
 
     private static Optional<KeyPartitioner> first(Predicate<KeyPartitioner> condition) {
-        return Stream.of(KeyPartitioner.values()).filter(condition).findFirst();
+        return all(condition).stream().findFirst();
+    }
+
+    private static List<KeyPartitioner> all(Predicate<KeyPartitioner> condition) {
+        return Stream.of(KeyPartitioner.values()).filter(condition).toList();
     }
 }

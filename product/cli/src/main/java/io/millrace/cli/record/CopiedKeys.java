@@ -4,11 +4,9 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.client.RequestRetries;
 import io.millrace.client.ResourceReader;
-import io.millrace.formats.KeyPartitioner;
 import io.millrace.formats.SplitKeys;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.config.TopicConfig;
@@ -16,8 +14,8 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops {@code produce} before a copy whose key the input has had in another partition, if the topic is compacted. A pipe can be read
- * only once, so with more keys than fit the memory it checks a sample of them. {@link DumpFile} checks a file before anything is sent.
+ * Stops {@code produce} before its first copy into a compacted topic, unless each key of the input comes from one partition. A pipe can be
+ * read only once and may never end, so it is refused.
  */
 final class CopiedKeys {
     private final ClientOptions client;
@@ -26,10 +24,7 @@ final class CopiedKeys {
     /** Null for a pipe. */
     private final @Nullable DumpFile file;
 
-    private boolean hasCopies;
-
-    /** Null once the file is checked, or it is known that the order does not matter. */
-    private @Nullable SplitKeys keys = new SplitKeys();
+    private boolean isChecked;
 
     CopiedKeys(ClientOptions client, String topic, @Nullable DumpFile file) {
         this.file = file;
@@ -55,32 +50,23 @@ final class CopiedKeys {
         }
     }
 
-    static String explain(int partition, int earlierPartition, String needForOrder) {
-        return "is from partition " + partition + ", and earlier from partition " + earlierPartition
-                + ", so it is unknown which of its records is the latest. " + needForOrder
-                + " Send the older records and the newer ones in two runs. 'millrace consume' selects them with"
-                + " --partition, or with --to and --from.";
-    }
-
-    /** Returns the partitioner of the originals, if the input is a file of copies. */
-    Optional<KeyPartitioner> originalPartitioner() {
-        return file != null && hasCopies ? file.partitioner() : Optional.empty();
-    }
-
-    void check(byte[] key, int originalPartition, Producer<?, ?> producer) {
-        if (file != null && !hasCopies) {
-            // This may create the topic, which the other brokers learn a moment later.
-            producer.partitionsFor(topic);
-            RequestRetries.call(() -> needForOrder(client, List.of(topic))).ifPresent(file::refuseSplitKeys);
-            keys = null;
+    /** Call it before each copy that is placed by its key. */
+    void check(Producer<?, ?> producer) {
+        if (isChecked) {
+            return;
         }
-        hasCopies = true;
-        OptionalInt other = keys == null ? OptionalInt.empty() : keys.add(key, originalPartition);
-        if (other.isPresent()) {
-            needForOrder(client, List.of(topic)).ifPresent(reason -> {
-                throw CliException.failed("Its key " + explain(originalPartition, other.getAsInt(), reason));
-            });
-            keys = null;
+        // This may create the topic, which the other brokers learn a moment later.
+        producer.partitionsFor(topic);
+        Optional<String> need = RequestRetries.call(() -> needForOrder(client, List.of(topic)));
+        if (need.isPresent()) {
+            if (file == null) {
+                throw CliException.usage(
+                        "A pipe cannot be checked for a key that comes from two partitions. " + need.get()
+                                + " Save the input in a file, and name it with --file. Or add --keep-partitions for the partition"
+                                + " numbers of the originals.");
+            }
+            file.refuseSplitKeys(need.get());
         }
+        isChecked = true;
     }
 }

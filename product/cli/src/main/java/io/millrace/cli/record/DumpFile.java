@@ -3,7 +3,6 @@ package io.millrace.cli.record;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.input.RecordFormatException;
 import io.millrace.cli.input.UnreadableInputException;
-import io.millrace.formats.KeyPartitioner;
 import io.millrace.formats.KeySample;
 import io.millrace.formats.SplitKeys;
 import java.io.IOException;
@@ -12,7 +11,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.HashSet;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -36,14 +34,18 @@ record DumpFile(Path file, InputOptions options, Function<InputStream, InputOpti
                 OptionalInt other = keys.add(key, partition);
                 if (other.isPresent()) {
                     throw CliException.failed(
-                            "A key in the file " + CopiedKeys.explain(partition, other.getAsInt(), needForOrder));
+                            "A key in the file is from partition " + partition + ", and earlier from partition "
+                                    + other.getAsInt() + ", so it is unknown which of its records is the latest. "
+                                    + needForOrder
+                                    + " Send the older records and the newer ones in two runs. 'millrace consume' selects them with"
+                                    + " --partition, or with --to and --from.");
                 }
             });
         } while (keys.nextPass());
     }
 
-    /** Returns the partitioner that has placed the originals. Their highest partition stands for the size of their topic. */
-    Optional<KeyPartitioner> partitioner() {
+    /** Returns the first keys of the originals. Their highest partition stands for the size of their topic. */
+    KeySample sample() {
         Set<KeySample.Key> sampled = new HashSet<>();
         var highest = new AtomicInteger();
         forEachKey((key, partition) -> {
@@ -52,7 +54,7 @@ record DumpFile(Path file, InputOptions options, Function<InputStream, InputOpti
                 KeySample.Key.find(partition, key).ifPresent(sampled::add);
             }
         });
-        return new KeySample(highest.get() + 1, sampled).provenPartitioner();
+        return new KeySample(highest.get() + 1, sampled);
     }
 
     private void forEachKey(ObjIntConsumer<byte[]> action) {

@@ -3,6 +3,7 @@ package io.millrace.cli.record;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.CommandErrors;
+import io.millrace.formats.CopyPlacement;
 import io.millrace.formats.KeyPartitioner;
 import io.millrace.formats.KeySample;
 import io.millrace.sql.QueryException;
@@ -10,6 +11,7 @@ import java.io.PrintWriter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.Producer;
@@ -28,7 +30,7 @@ final class PartitionOptions {
             paramLabel = "NAME",
             description =
                     "How a key chooses its partition: murmur2 as in Java, crc32 as in librdkafka (Python, kcat), or fnv1a as in Sarama."
-                            + " Default: the one that fits the latest records of the topic, or else murmur2.")
+                            + " Default: the one that fits the latest records of the topic, or else murmur2. Copies get that of their originals instead, or are refused.")
     @Nullable
     KeyPartitioner partitioner;
 
@@ -42,10 +44,12 @@ final class PartitionOptions {
     private boolean fitsNoPartitioner;
     private Function<byte[], KeyPartitioner> sampled = _ -> KeyPartitioner.MURMUR2;
 
-    private Supplier<Optional<KeyPartitioner>> ofOriginals = Optional::empty;
+    private Supplier<Optional<KeySample>> ofOriginals = Optional::empty;
+    private @Nullable CopyPlacement copies;
+    private boolean leavesCopiesToProducer;
 
     /** Lets a topic without keys take the partitioner of the originals, whose producers are likely to continue in the copy. */
-    void copyFrom(Supplier<Optional<KeyPartitioner>> originals) {
+    void copyFrom(Supplier<Optional<KeySample>> originals) {
         ofOriginals = originals;
     }
 
@@ -58,12 +62,10 @@ final class PartitionOptions {
     /**
      * Returns the record with the partition of its key, unless it has a partition. Reads the latest keys of the topic before the first one.
      *
-     * @param isCopy true if the record was read from a topic, so that its key must stay with its earlier records
-     * @throws CliException for a copy or a tombstone, if the keys of the topic fit no known partitioner
+     * @throws CliException for a tombstone, if the keys of the topic fit no known partitioner
      */
     ProducerRecord<byte[], byte[]> place(
             ProducerRecord<byte[], byte[]> next,
-            boolean isCopy,
             Producer<byte[], byte[]> producer,
             ClientOptions client,
             PrintWriter err) {
@@ -74,12 +76,6 @@ final class PartitionOptions {
             isSampled = true;
             sample(producer.partitionsFor(next.topic()), client, err);
         }
-        if (isCopy && fitsNoPartitioner) {
-            throw CliException.usage(
-                    "The latest keys of " + next.topic()
-                            + " fit neither murmur2, crc32 nor fnv1a, so a key could end up in two"
-                            + " partitions. Add --keep-partitions for the partition numbers of the originals, or --partitioner murmur2.");
-        }
         if (next.value() == null && fitsNoPartitioner) {
             throw CliException.usage("The latest keys of " + next.topic()
                     + " fit neither murmur2, crc32 nor fnv1a, so a tombstone could miss its key. Add --partition with the"
@@ -88,30 +84,85 @@ final class PartitionOptions {
         return placeBy(partitioner == null ? sampled.apply(next.key()) : partitioner, next, producer);
     }
 
+    /**
+     * As {@link #place}, for a record that was read from a topic, so that its key must stay with the other records of that key.
+     *
+     * @throws CliException if the partitioner of the topic's producers is unknown
+     */
+    ProducerRecord<byte[], byte[]> placeCopy(
+            ProducerRecord<byte[], byte[]> next,
+            int originalPartition,
+            Producer<byte[], byte[]> producer,
+            ClientOptions client) {
+        if (next.key() == null || next.partition() != null) {
+            return next;
+        }
+        if (partitioner != null) {
+            return placeBy(partitioner, next, producer);
+        }
+        if (leavesCopiesToProducer) {
+            return next;
+        }
+        if (copies == null) {
+            List<PartitionInfo> partitions = producer.partitionsFor(next.topic());
+            leavesCopiesToProducer = isLeftToProducer(partitions, client);
+            if (leavesCopiesToProducer) {
+                return next;
+            }
+            copies = new CopyPlacement(targetKeys(partitions, client), ofOriginals);
+            if (!copies.placesAllOriginals()) {
+                throw refusal(copies.problem(next.topic()));
+            }
+        }
+        OptionalInt partition = copies.partition(next.key(), originalPartition);
+        if (partition.isEmpty()) {
+            throw refusal(copies.problem(next.topic()));
+        }
+        return withPartition(next, partition.getAsInt());
+    }
+
+    private static KeySample targetKeys(List<PartitionInfo> partitions, ClientOptions client) {
+        try {
+            return LatestKeys.read(client, partitions);
+        } catch (TopicAuthorizationException _) {
+            throw refusal("Without Read on " + partitions.getFirst().topic()
+                    + ", its partitioner is unknown, so a key could end up in two partitions.");
+        }
+    }
+
+    private static CliException refusal(String problem) {
+        return CliException.usage(problem + " Add --keep-partitions for the partition numbers of the originals, or"
+                + " --partitioner with murmur2 for Java's producers, crc32 for librdkafka's or fnv1a for Sarama's.");
+    }
+
     /** Returns the record with the partition of its key, unless the producer or the user chooses that. May wait for the topic's metadata. */
     static ProducerRecord<byte[], byte[]> placeBy(
             KeyPartitioner chosen, ProducerRecord<byte[], byte[]> next, Producer<byte[], byte[]> producer) {
         if (chosen == KeyPartitioner.MURMUR2 || next.key() == null || next.partition() != null) {
             return next;
         }
-        int partition = chosen.partition(
-                next.key(), producer.partitionsFor(next.topic()).size());
+        return withPartition(
+                next,
+                chosen.partition(
+                        next.key(), producer.partitionsFor(next.topic()).size()));
+    }
+
+    private static ProducerRecord<byte[], byte[]> withPartition(ProducerRecord<byte[], byte[]> next, int partition) {
         return new ProducerRecord<>(
                 next.topic(), partition, next.timestamp(), next.key(), next.value(), next.headers());
     }
 
+    private static boolean isLeftToProducer(List<PartitionInfo> partitions, ClientOptions client) {
+        return partitions.size() < 2
+                || client.withUserProperties(new HashMap<>()).containsKey(ProducerConfig.PARTITIONER_CLASS_CONFIG);
+    }
+
     private void sample(List<PartitionInfo> partitions, ClientOptions client, PrintWriter err) {
-        if (partitions.size() < 2
-                || client.withUserProperties(new HashMap<>()).containsKey(ProducerConfig.PARTITIONER_CLASS_CONFIG)) {
+        if (isLeftToProducer(partitions, client)) {
             return;
         }
         try {
-            KeySample latest = LatestKeys.read(client, partitions);
-            if (latest.keys().isEmpty()) {
-                ofOriginals.get().ifPresent(original -> sampled = _ -> original);
-                return;
-            }
-            var found = latest.partitionerByKey();
+            var found = LatestKeys.read(client, partitions).partitionerByKey();
             fitsNoPartitioner = found.isEmpty();
             sampled = found.orElse(sampled);
         } catch (TopicAuthorizationException _) {

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -173,7 +174,7 @@ public final class ProduceCommand extends CliCommand {
         var timestamps = new OldTimestamps(client, topic, inputOptions.timeField != null);
         boolean hasPartitioner = placement.partitioner != null;
         var copiedKeys = new CopiedKeys(client, topic, dump.orElse(null));
-        placement.copyFrom(copiedKeys::originalPartitioner);
+        placement.copyFrom(() -> dump.map(DumpFile::sample));
         var warned = new AtomicBoolean();
         var hasDeleted = new AtomicBoolean();
         return (parsed, isCopy, producer) -> {
@@ -186,20 +187,23 @@ public final class ProduceCommand extends CliCommand {
             // The topic may have another number of partitions than that of the original.
             boolean moves = isCopy && parsed.key() != null && !placement.keepsPartitions;
             if (moves && parsed.partition() != null) {
-                copiedKeys.check(parsed.key(), parsed.partition(), producer);
+                copiedKeys.check(producer);
             }
-            ProducerRecord<byte[], byte[]> next = moves
-                    ? new ProducerRecord<>(
-                            topic, partition, parsed.timestamp(), parsed.key(), parsed.value(), parsed.headers())
-                    : parsed;
+            ProducerRecord<byte[], byte[]> next = moves ? withoutOriginalPartition(parsed) : parsed;
             if (hasPartitioner && next.key() != null && next.partition() != null && !warned.getAndSet(true)) {
                 err().println(
                                 "millrace: --partitioner has no effect on records that name their partition. To place them by key, remove"
                                         + " --partition and the field 'partition'.");
                 err().flush();
             }
-            return placement.place(next, isCopy, producer, client, err());
+            return isCopy
+                    ? placement.placeCopy(next, Objects.requireNonNullElse(parsed.partition(), -1), producer, client)
+                    : placement.place(next, producer, client, err());
         };
+    }
+
+    private ProducerRecord<byte[], byte[]> withoutOriginalPartition(ProducerRecord<byte[], byte[]> copy) {
+        return new ProducerRecord<>(topic, partition, copy.timestamp(), copy.key(), copy.value(), copy.headers());
     }
 
     /**

@@ -140,12 +140,11 @@ public final class ReplayCommand extends ResultCommand {
             if (consumer.partitionsFor(target).isEmpty()) {
                 throw CliException.topicNotFound(target);
             }
-            placement.copyFrom(
-                    () -> LatestKeys.read(client, consumer.partitionsFor(topic)).provenPartitioner());
+            placement.copyFrom(() -> Optional.of(LatestKeys.read(client, consumer.partitionsFor(topic))));
             signal.onSignal(consumer::wakeup);
             var run = new ReplayRun(
                     producer,
-                    copy -> placement.place(copy, true, producer, client, err()),
+                    (copy, original) -> placement.placeCopy(copy, original, producer, client),
                     placement.keepsPartitions,
                     target,
                     dryRun,

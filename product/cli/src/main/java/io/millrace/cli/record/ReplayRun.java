@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -20,7 +19,7 @@ final class ReplayRun implements RecordDestination {
     private static final String DEAD_LETTER_HEADER = "__dlq.errors.topic";
 
     private final Producer<byte[], byte[]> producer;
-    private final UnaryOperator<ProducerRecord<byte[], byte[]>> placement;
+    private final Placement placement;
     private final boolean keepsPartitions;
     private final String target;
     private final boolean dryRun;
@@ -28,9 +27,14 @@ final class ReplayRun implements RecordDestination {
     private final AtomicLong sent = new AtomicLong();
     private final AtomicReference<@Nullable CliException> failure = new AtomicReference<>();
 
+    @FunctionalInterface
+    interface Placement {
+        ProducerRecord<byte[], byte[]> apply(ProducerRecord<byte[], byte[]> copy, int originalPartition);
+    }
+
     ReplayRun(
             Producer<byte[], byte[]> producer,
-            UnaryOperator<ProducerRecord<byte[], byte[]>> placement,
+            Placement placement,
             boolean keepsPartitions,
             String target,
             boolean dryRun,
@@ -57,8 +61,10 @@ final class ReplayRun implements RecordDestination {
         if (failure.get() != null) {
             return;
         }
-        var copy = placement.apply(new ProducerRecord<>(
-                target, keepsPartitions ? next.partition() : null, next.key(), next.value(), next.headers()));
+        var copy = placement.apply(
+                new ProducerRecord<>(
+                        target, keepsPartitions ? next.partition() : null, next.key(), next.value(), next.headers()),
+                next.partition());
         if (dryRun) {
             sent.incrementAndGet();
             return;

@@ -5,8 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.migration.LocalCluster;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,6 +47,8 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReaderCommandsTest {
     private static final String FEBRUARY = " --from 2026-02-01 --to 2026-03-01";
+
+    private static final String JAVA = " --partitioner murmur2";
 
     private Path directory;
     private LocalCluster cluster;
@@ -221,31 +226,57 @@ class ReaderCommandsTest {
             assertThat(cluster.run(ExitCode.FAILED, "replay " + copy)).contains("Nothing was sent", "is compacted");
         }
         assertThat(lines("consume merged events --until-end")).isEmpty();
-        assertThat(cluster.run("replay spread --into events")).contains("Sent 3 records");
+        assertThat(cluster.run("replay spread --into events" + JAVA)).contains("Sent 3 records");
 
-        assertThat(cluster.run("replay grown --into merged --partition 0,1 --from -2"))
+        assertThat(cluster.run("replay grown --into merged --partition 0,1 --from -2" + JAVA))
                 .contains("Sent 2 records");
-        assertThat(cluster.run("replay grown --into merged --partition 2")).contains("Sent 1 record");
+        assertThat(cluster.run("replay grown --into merged --partition 2" + JAVA))
+                .contains("Sent 1 record");
         assertThat(lines("consume merged --key k --until-end")).containsExactly("old", "new");
-        assertThat(cluster.run("replay merged --into events --group merging")).contains("Sent 3 records");
+        assertThat(cluster.run("replay merged --into events --group merging" + JAVA))
+                .contains("Sent 3 records");
         assertThat(cluster.run("replay merged --into events --group merging")).contains("Sent 0 records");
 
         String export = " --format json --file " + file(cluster.run("consume grown --until-end --json"));
         assertThat(cluster.run(ExitCode.FAILED, "produce merged" + export)).contains("merged is compacted");
         assertThat(lines("consume merged --key k --until-end")).containsExactly("old", "new");
-        cluster.run("produce events" + export);
+        cluster.run("produce events" + export + JAVA);
+
+        String dump = cluster.run("consume grown --until-end --json");
+        assertThat(pipe(dump, ExitCode.USAGE, "produce merged --format json" + JAVA))
+                .contains("0 records", "merged is compacted", "--file");
+        assertThat(lines("consume merged --key k --until-end")).containsExactly("old", "new");
+        pipe(dump, ExitCode.DONE, "produce merged --format json --keep-partitions");
+        pipe("{\"key\":\"new\",\"value\":1}", ExitCode.DONE, "produce merged --format json");
+        pipe(dump, ExitCode.DONE, "produce events --format json" + JAVA);
+    }
+
+    private String pipe(String input, int exitCode, String command) {
+        InputStream stdin = System.in;
+        System.setIn(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)));
+        try {
+            return cluster.run(exitCode, command);
+        } finally {
+            System.setIn(stdin);
+        }
     }
 
     @Test
     void givesAnEmptyTopicThePartitionerOfTheOriginals() throws IOException {
         cluster.run("topic create python --partitions 3");
-        cluster.run("topic create expected replayed loaded --partitions 5");
+        cluster.run("topic create expected replayed loaded piped --partitions 5");
         Path keys = file(IntStream.range(0, 20).mapToObj(key -> key + ":v\n").collect(Collectors.joining()));
         for (String topic : List.of("python", "expected")) {
             cluster.run("produce " + topic + " --partitioner crc32 --key-separator : --file " + keys);
         }
         cluster.run("replay python --into replayed");
         cluster.run("produce loaded --format json --file " + file(cluster.run("consume python --until-end --json")));
+
+        String dump = cluster.run("consume python --until-end --json");
+        assertThat(pipe(dump, ExitCode.USAGE, "produce piped --format json")).contains("0 records", "--partitioner");
+        pipe(dump, ExitCode.DONE, "produce piped --format json --partitioner crc32");
+        pipe(dump, ExitCode.DONE, "produce piped --format json");
+        assertThat(places("piped")).isEqualTo(places("expected"));
 
         assertThat(List.of("replayed", "loaded"))
                 .allSatisfy(

@@ -2,6 +2,7 @@ package io.millrace.console.records;
 
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleView;
+import io.millrace.formats.CopyPlacement;
 import io.millrace.formats.KeyPartitioner;
 import io.millrace.formats.KeySample;
 import io.millrace.insight.lag.LeaderLogs.Range;
@@ -13,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
@@ -20,45 +22,68 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the partition in which the producers of a topic put a key. Reads the topic's latest keys once. For one request. */
 final class KeyPlacement implements FetchedBatches.Visitor {
     private static final int FETCH_BYTES = 16 << 10;
+    private static final String USE_REPLAY = " Use 'millrace replay' with --keep-partitions or --partitioner";
 
     private final ConsoleView view;
     private final TopicImage topic;
     private final Set<KeySample.Key> keys = new HashSet<>();
     private boolean isSampled;
+    private @Nullable CopyPlacement copies;
 
     KeyPlacement(ConsoleView view, TopicImage topic) {
         this.view = view;
         this.topic = topic;
     }
 
-    /**
-     * @param isCopy true if the record was read from a topic, so that its key must stay with its earlier records
-     * @param isTombstone true if the record has no value, so that it deletes its key only in the same partition
-     */
-    int partition(byte[] key, boolean isCopy, boolean isTombstone) throws ConsoleException, IOException {
-        int count = topic.partitions().size();
-        // A writer needs no permission to read, and then writes as Java's producer does.
-        if (!isSampled && count > 1 && view.allows(AclOperation.READ, ResourceType.TOPIC, topic.name())) {
-            sample();
-        }
-        isSampled = true;
-        Optional<KeyPartitioner> found =
-                new KeySample(count, keys).partitionerByKey().map(byKey -> byKey.apply(key));
-        if (isCopy && found.isEmpty()) {
-            throw new ConsoleException("The latest keys of " + topic.name()
-                    + " fit neither murmur2, crc32 nor fnv1a, so a key could end up in two partitions. Use 'millrace replay'"
-                    + " with --keep-partitions or --partitioner murmur2");
-        }
+    /** @param isTombstone true if the record has no value, so that it deletes its key only in the same partition */
+    int partition(byte[] key, boolean isTombstone) throws ConsoleException, IOException {
+        Optional<KeyPartitioner> found = latestKeys().partitionerByKey().map(byKey -> byKey.apply(key));
         if (isTombstone && found.isEmpty()) {
             throw new ConsoleException("The latest keys of " + topic.name()
                     + " fit neither murmur2, crc32 nor fnv1a, so the tombstone could miss its key. Search for the key, and"
                     + " enter its partition");
         }
-        return found.orElse(KeyPartitioner.MURMUR2).partition(key, count);
+        return found.orElse(KeyPartitioner.MURMUR2)
+                .partition(key, topic.partitions().size());
+    }
+
+    /** Places a record that was read from a topic, so that its key must stay with the other records of that key. */
+    int partitionOfCopy(byte[] key, TopicImage source, int originalPartition) throws ConsoleException, IOException {
+        if (topic.partitions().size() > 1 && !isReadable()) {
+            throw new ConsoleException("Without Read on " + topic.name()
+                    + ", its partitioner is unknown, so a key could end up in two partitions." + USE_REPLAY);
+        }
+        if (copies == null) {
+            KeySample target = latestKeys();
+            Optional<KeySample> originals = CopyPlacement.needsOriginals(target)
+                    ? Optional.of(new KeyPlacement(view, source).latestKeys())
+                    : Optional.empty();
+            copies = new CopyPlacement(target, () -> originals);
+        }
+        OptionalInt partition = copies.partition(key, originalPartition);
+        if (partition.isEmpty()) {
+            throw new ConsoleException(copies.problem(topic.name()) + USE_REPLAY);
+        }
+        return partition.getAsInt();
+    }
+
+    private boolean isReadable() {
+        return view.allows(AclOperation.READ, ResourceType.TOPIC, topic.name());
+    }
+
+    private KeySample latestKeys() throws IOException {
+        int count = topic.partitions().size();
+        // A writer needs no permission to read, and then writes as Java's producer does.
+        if (!isSampled && count > 1 && isReadable()) {
+            sample();
+        }
+        isSampled = true;
+        return new KeySample(count, keys);
     }
 
     private void sample() throws IOException {

@@ -68,7 +68,15 @@ public record ProducePage(ConsoleView view) {
             requireOneKeySchema(request, topic);
         }
         int named = namedPartition(request, topic);
-        return write(topic, named >= 0 ? named : partition(topic, new KeyPlacement(view, topic), entry, false), entry);
+        return write(
+                topic,
+                named >= 0
+                        ? named
+                        : partition(
+                                topic,
+                                entry,
+                                key -> new KeyPlacement(view, topic).partition(key, entry.value() == null)),
+                entry);
     }
 
     /**
@@ -94,7 +102,15 @@ public record ProducePage(ConsoleView view) {
                 int fixed = named < 0 && source.name().equals(target.name()) ? partition.partition() : named;
                 synchronized (COPYING) {
                     SimpleRecord copy = copy(partition, Long.parseLong(parts[1]));
-                    write(target, fixed >= 0 ? fixed : partition(target, placement, copy, true), copy);
+                    write(
+                            target,
+                            fixed >= 0
+                                    ? fixed
+                                    : partition(
+                                            target,
+                                            copy,
+                                            key -> placement.partitionOfCopy(key, source, partition.partition())),
+                            copy);
                 }
                 sent++;
             }
@@ -213,12 +229,17 @@ public record ProducePage(ConsoleView view) {
         return (int) Math.max(-1, wanted);
     }
 
-    private static int partition(TopicImage topic, KeyPlacement placement, SimpleRecord entry, boolean isCopy)
+    @FunctionalInterface
+    private interface ByKey {
+        int partition(byte[] key) throws ConsoleException, IOException;
+    }
+
+    private static int partition(TopicImage topic, SimpleRecord entry, ByKey placement)
             throws ConsoleException, IOException {
         byte[] key = Utils.toNullableArray(entry.key());
         return key == null
                 ? ThreadLocalRandom.current().nextInt(topic.partitions().size())
-                : placement.partition(key, isCopy, entry.value() == null);
+                : placement.partition(key);
     }
 
     /** Encodes the key or value with the latest schema of {@code keySubject} or {@code valueSubject}, or else as UTF-8. */

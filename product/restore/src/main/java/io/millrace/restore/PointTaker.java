@@ -10,6 +10,7 @@ import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.keys.BrokerRemoteKeys;
 import io.millrace.metadata.remote.RestorePoints;
 import io.millrace.metadata.remote.RestorePoints.KeptPoint;
+import io.millrace.remote.history.FolderOwnership;
 import io.millrace.remote.history.SecondCluster;
 import io.millrace.remote.history.UnknownHistory;
 import io.millrace.remote.log.DamagedObjectException;
@@ -44,6 +45,7 @@ final class PointTaker {
     private final MetadataLog metadata;
     private final EffectiveConfig config;
     private final ObjectStore store;
+    private final FolderOwnership ownership;
     private final PointSteps.Leaders leaders;
     private final PointSchemas registry;
     private final PackCheck packCheck;
@@ -54,12 +56,14 @@ final class PointTaker {
             MetadataLog metadata,
             EffectiveConfig config,
             ObjectStore store,
+            FolderOwnership ownership,
             PointSteps.Leaders leaders,
             PointSchemas registry) {
         this.registry = registry;
         this.metadata = metadata;
         this.config = config;
         this.store = store;
+        this.ownership = ownership;
         this.leaders = leaders;
         this.packCheck = new PackCheck(store);
         this.cleanup = new PointCleanup(store, metadata.image().clusterId(), System::nanoTime);
@@ -191,6 +195,7 @@ final class PointTaker {
             SecondCluster.announce(store, latest);
             return found;
         }
+        ownership.takeOver();
         history.discard(store, latest);
         LOG.info(
                 "Deleted the restore points of the unknown history {}, as {} allows",
@@ -204,6 +209,7 @@ final class PointTaker {
         Optional<SecondCluster> found =
                 SecondCluster.find(store, metadata.image().clusterId());
         if (found.isPresent() && found.get().id().equals(settings().discardedId())) {
+            ownership.takeOver();
             found.get().discard(store);
             return secondCluster();
         }
@@ -214,9 +220,15 @@ final class PointTaker {
         return found;
     }
 
-    /** Returns the latest result of {@link #secondCluster}. Safe for any thread. */
-    Optional<SecondCluster> lastSecondCluster() {
-        return lastSecondCluster;
+    /** Returns why the cluster must keep its old points, although it knows all of them. */
+    private Optional<String> deletionObstacle() throws IOException {
+        Optional<SecondCluster> second = secondCluster();
+        return second.isPresent() ? second.map(SecondCluster::message) : ownership.obstacle();
+    }
+
+    /** Returns the latest result of {@link #deletionObstacle}. Safe for any thread. */
+    Optional<String> lastDeletionObstacle() {
+        return lastSecondCluster.map(SecondCluster::message).or(ownership::lastObstacle);
     }
 
     private void requireKnownHistory() throws IOException {
@@ -250,9 +262,9 @@ final class PointTaker {
     /** Deletes all points, so that they no longer keep remote segments from being deleted. */
     void deleteAll() throws IOException {
         requireKnownHistory();
-        Optional<SecondCluster> second = secondCluster();
-        if (second.isPresent()) {
-            throw new IOException(second.get().message());
+        Optional<String> obstacle = deletionObstacle();
+        if (obstacle.isPresent()) {
+            throw new IOException(obstacle.get());
         }
         long number = submit(new MetadataCommand.BeginRestorePoint())
                 .remote()
@@ -270,7 +282,7 @@ final class PointTaker {
 
     private void cleanUp(Map<String, Long> listed, long begun) {
         try {
-            if (secondCluster().isEmpty()) {
+            if (deletionObstacle().isEmpty()) {
                 cleanup.run(metadata.image(), listed, begun, settings().deleteDelayMs());
             }
         } catch (IOException e) {

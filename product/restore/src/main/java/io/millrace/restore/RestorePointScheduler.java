@@ -9,7 +9,7 @@ import io.millrace.metadata.remote.RestorePoints;
 import io.millrace.metadata.remote.RestorePoints.KeptPoint;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.protocol.OperationTransport;
-import io.millrace.remote.history.SecondCluster;
+import io.millrace.remote.history.FolderOwnership;
 import io.millrace.remote.history.UnknownHistory;
 import io.millrace.remote.restore.RestorePointStatus;
 import io.millrace.remote.store.ObjectStore;
@@ -69,6 +69,7 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
     public RestorePointScheduler(
             PointSources sources,
             ObjectStore store,
+            FolderOwnership ownership,
             PointParticipant participant,
             BrokerRequests brokers,
             LongSupplier intervalMs) {
@@ -79,7 +80,7 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
         this.participant = participant;
         this.brokers = brokers;
         this.intervalMs = intervalMs;
-        this.taker = new PointTaker(metadata, sources.config(), store, this::send, sources.schemas());
+        this.taker = new PointTaker(metadata, sources.config(), store, ownership, this::send, sources.schemas());
     }
 
     public void start() {
@@ -97,9 +98,7 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
                 lastError,
                 unknownHistory
                         .map(UnknownHistory::message)
-                        .or(() -> taker.lastSecondCluster()
-                                .filter(_ -> directs(metadata.image()))
-                                .map(SecondCluster::message)));
+                        .or(() -> taker.lastDeletionObstacle().filter(_ -> directs(metadata.image()))));
     }
 
     /** Whether no restore point refers to a discarded folder. Only the broker that directs the points knows that. Safe for any thread. */

@@ -18,6 +18,7 @@ import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.StaticConfig;
 import io.millrace.metadata.remote.RestoreOrigin;
 import io.millrace.metadata.remote.RestorePoints;
+import io.millrace.remote.history.FolderOwnership;
 import io.millrace.remote.restore.ObjectRange;
 import io.millrace.remote.restore.PointKeys;
 import io.millrace.remote.restore.PointStore;
@@ -58,6 +59,23 @@ class PointTakerTest {
     private final FaultyObjectStore store = new FaultyObjectStore(objects, 1);
     private final Cluster cluster = new Cluster(new Uuid(1, 1));
 
+    private static final class Owner implements FolderOwnership {
+        @Override
+        public Optional<String> obstacle() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> lastObstacle() {
+            return Optional.empty();
+        }
+
+        @Override
+        public void takeOver() {
+            // It owns the folder already.
+        }
+    }
+
     private final class Cluster implements MetadataLog {
         private final PointStore points;
         private final Map<Integer, List<SavedPartition>> prepared = new HashMap<>();
@@ -83,7 +101,12 @@ class PointTakerTest {
 
         PointTaker newTaker() {
             return new PointTaker(
-                    this, new EffectiveConfig(0, StaticConfig.EMPTY), store, this::send, this::exportSchemas);
+                    this,
+                    new EffectiveConfig(0, StaticConfig.EMPTY),
+                    store,
+                    new Owner(),
+                    this::send,
+                    this::exportSchemas);
         }
 
         Optional<SavedSchemas> exportSchemas(long knownRevision, SavedSchemas.Writer writer) throws IOException {

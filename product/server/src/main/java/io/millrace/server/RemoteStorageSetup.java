@@ -15,6 +15,8 @@ import io.millrace.remote.cluster.ClusterStore;
 import io.millrace.remote.cluster.CountingStore;
 import io.millrace.remote.cluster.StoreAgreement;
 import io.millrace.remote.cluster.StoreCheck;
+import io.millrace.remote.history.BrokerPlace;
+import io.millrace.remote.history.OwnerMarkers;
 import io.millrace.remote.read.ReadEnvironment;
 import io.millrace.remote.read.ReadThreads;
 import io.millrace.remote.read.TieredReads;
@@ -37,8 +39,10 @@ import io.millrace.restore.PointSources;
 import io.millrace.restore.PointStepOperation;
 import io.millrace.restore.RestoreOperation;
 import io.millrace.restore.RestorePointScheduler;
+import io.millrace.restore.history.HistorySettings;
 import io.millrace.server.StartupStages.Metadata;
 import io.millrace.server.settings.DynamicBrokerConfig;
+import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStore.RetentionHold;
 import io.millrace.storage.PartitionLog;
 import io.millrace.system.BlockingPool;
@@ -67,6 +71,7 @@ final class RemoteStorageSetup {
     private final CountingStore requests;
     private final ClusterStore store;
     private final StoreCheck check;
+    private final OwnerMarkers ownership;
     private final CopyQuota copyQuota = new CopyQuota(() -> settings().copyBytesPerSecond(), System::nanoTime);
     private final ObjectChecks objects;
     private volatile Optional<Replicas> hosted = Optional.empty();
@@ -74,7 +79,7 @@ final class RemoteStorageSetup {
     private volatile RemoteSettings settings;
     private volatile Optional<RestorePointScheduler> restorePoints = Optional.empty();
 
-    private RemoteStorageSetup(StoreLocation location, Metadata metadata, OpenedResources opened) {
+    private RemoteStorageSetup(StoreLocation location, BrokerPlace place, Metadata metadata, OpenedResources opened) {
         ConfigValues values = metadata.config().brokerValues(metadata.log().image());
         this.location = location;
         this.settings = RemoteSettings.of(values);
@@ -82,6 +87,13 @@ final class RemoteStorageSetup {
         this.requests = new CountingStore(opened.add(location.open()));
         this.store = new ClusterStore(requests, location, metadata.brokerId(), metadata.log());
         this.check = opened.add(new StoreCheck(store));
+        this.ownership = new OwnerMarkers(
+                metadata.brokerId(),
+                metadata.log(),
+                store,
+                place,
+                image -> HistorySettings.of(metadata.config().brokerValues(image))
+                        .discardedId());
         this.objects = opened.add(new ObjectChecks(new CheckEnvironment(
                 metadata.brokerId(),
                 metadata.log(),
@@ -94,11 +106,16 @@ final class RemoteStorageSetup {
     }
 
     /** Returns empty without {@code remote.storage.url}. */
-    static Optional<RemoteStorageSetup> open(BrokerConfig config, Metadata metadata, OpenedResources opened) {
-        Optional<RemoteStorageSetup> setup =
-                StoreLocation.of(config.values()).map(location -> new RemoteStorageSetup(location, metadata, opened));
-        setup.ifPresent(remote -> remote.followSettings(metadata));
-        return setup;
+    static Optional<RemoteStorageSetup> open(BrokerConfig config, Metadata metadata, OpenedResources opened)
+            throws IOException {
+        Optional<StoreLocation> location = StoreLocation.of(config.values());
+        if (location.isEmpty()) {
+            return Optional.empty();
+        }
+        var place = BrokerPlace.ofThisMachine(config.directories().getFirst().resolve(LogStore.LOCK_FILE));
+        var setup = new RemoteStorageSetup(location.get(), place, metadata, opened);
+        setup.followSettings(metadata);
+        return Optional.of(setup);
     }
 
     /**
@@ -184,7 +201,7 @@ final class RemoteStorageSetup {
             PointSources sources, ShareGroups shares, BrokerRequests brokers, OpenedResources opened) {
         PointParticipant participant = opened.add(new PointParticipant(sources, store, copyQuota));
         RestorePointScheduler scheduler = opened.add(new RestorePointScheduler(
-                sources, store, participant, brokers, () -> settings.restorePointIntervalMs()));
+                sources, store, ownership, participant, brokers, () -> settings.restorePointIntervalMs()));
         scheduler.start();
         restorePoints = Optional.of(scheduler);
         return List.of(new PointStepOperation(participant), new RestoreOperation(sources.metadata(), shares.latest()));
@@ -218,6 +235,7 @@ final class RemoteStorageSetup {
                 () -> ThreadLocalRandom.current().nextLong());
         RemoteUploads uploads = opened.add(new RemoteUploads(environment, UploadedReplica.of(replication.replicas())));
         uploads.holdRetention(hold);
+        uploads.requireOwnership(ownership);
         uploads.releaseFoldersWith(folder ->
                 restorePoints.filter(points -> points.hasReleased(folder)).isPresent());
         metadata.log().subscribe(uploads);
@@ -226,6 +244,13 @@ final class RemoteStorageSetup {
         metadata.log().subscribe(objects);
         long tickMs = settings.taskIntervalMs();
         var _ = loop.scheduleWithFixedDelay(objects::tick, tickMs, tickMs, TimeUnit.MILLISECONDS);
+        Runnable refresh = () -> ownership.refresh(copiers);
+        var _ = loop.scheduleWithFixedDelay(refresh, 0, tickMs, TimeUnit.MILLISECONDS);
+        metadata.log().subscribe((_, _, delta) -> {
+            if (!delta.brokers().isEmpty()) {
+                loop.execute(refresh);
+            }
+        });
         return new TieringSources(
                 requests,
                 check,

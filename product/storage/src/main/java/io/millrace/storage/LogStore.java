@@ -12,6 +12,9 @@ import org.apache.kafka.common.TopicIdPartition;
 
 /** The logs of a broker in all of its log directories. Opened by {@code store.LogDirectories}. Safe for any thread. */
 public interface LogStore extends AutoCloseable {
+    /** An empty file in each log directory that is created once, and never written or replaced. */
+    String LOCK_FILE = ".lock";
+
     /**
      * Returns a log, and opens or creates it if necessary. Recovery reads only what lies behind the last checkpoint, on a thread
      * of the store. A new log has no files before its first append.

@@ -11,7 +11,7 @@ package io.millrace.api.report;
  * @param lostObjects the first finding of the checks of objects
  * @param restorePointAgeMs -1 without a restore point
  * @param restorePointIntervalMs 0 if they are turned off
- * @param unknownHistory describes restore points that the metadata does not know, or a second cluster with this id
+ * @param unknownHistory describes restore points that the metadata does not know, a second cluster with this id, or copied data directories
  * @param unsavedConnectors the first topic with connectors that restore points leave out only by default
  */
 public record StoreRow(

@@ -134,7 +134,8 @@ final class BucketBrokers implements AutoCloseable {
                 !page.isEmpty();
                 page = store().list(prefix, page.getLast().key())) {
             for (ObjectStore.Listed object : page) {
-                if (!object.key().contains("/markers/check-")) { // exists only for a moment
+                // The object of a check exists only for a moment, and each start rewrites that of an owner.
+                if (!object.key().matches(".*/markers/(check|owner)-.*")) {
                     objects.put(object.key(), ByteBuffer.wrap(Files.readAllBytes(file(object.key()))));
                 }
             }

@@ -31,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs a cluster beside a copy of it, in one object store. */
 @Timeout(300)
 class SharedBucketTest {
+    private static final String COPIED = "copied or moved data directory";
+
     private final Path directory;
     private final BucketBrokers bucket;
     private LocalCluster original;
@@ -153,21 +155,49 @@ class SharedBucketTest {
         awaitDoctor(original, "does not know");
 
         deleteRecords(clone);
-        String advice = awaitDoctor(clone, "Uploads or deletions fail");
+        until(() -> !awaitDoctor(clone, "Uploads or deletions fail").contains(COPIED));
+        String advice = awaitDoctor(clone, "A second cluster");
 
-        assertThat(advice).contains("A second cluster");
         assertThat(original.read("events")).isEqualTo(records(4));
 
         bucket.stop(original);
-        clone.run(advice.replaceFirst("(?s).*(config set \\S+history=[\\w-]+).*", "$1"));
+        follow(clone, advice);
         until(() -> Files.notExists(segment));
     }
 
-    @Test
-    void movedClusterDeletesSegmentsWithoutADecision() throws Exception {
-        cloneDisks();
+    private static void follow(LocalCluster cluster, String advice) {
+        cluster.run(advice.replaceFirst("(?s).*(config set \\S+history=[\\w-]+).*", "$1"));
+    }
 
-        deleteRecords(start("clone", "100"));
+    @Test
+    void cloneDeletesNothingWhileTheOriginalIsStopped() throws Exception {
+        cloneDisks();
+        var before = bucket.objects(original.image().clusterId() + "/");
+        LocalCluster clone = start("clone", "100");
+
+        clone.run("topic delete events --now --yes");
+        for (int point = 0; point < 5; point++) {
+            awaitPoint(clone);
+        }
+        assertThat(awaitDoctor(clone, COPIED)).contains("millrace restore");
+        bucket.stop(clone);
+
+        assertThat(bucket.objects(original.image().clusterId() + "/")).containsAllEntriesOf(before);
+        original = start("original", "100");
+        follow(original, awaitDoctor(original, "does not know"));
+        awaitPoint(original);
+        assertThat(original.read("events")).isEqualTo(records(4));
+    }
+
+    @Test
+    void movedClusterDeletesSegmentsAfterOneDecision() throws Exception {
+        cloneDisks();
+        LocalCluster moved = start("clone", "100");
+        deleteRecords(moved);
+        String advice = awaitDoctor(moved, "Uploads or deletions fail");
+        assertThat(segment).exists();
+
+        follow(moved, advice);
 
         until(() -> Files.notExists(segment));
     }
@@ -179,9 +209,10 @@ class SharedBucketTest {
         var before = bucket.objects(roots).keySet();
 
         LocalCluster clone = bucket.start("clone", POINT_INTERVAL, "0");
-        clone.run("doctor");
+        String advice = awaitDoctor(clone, COPIED);
 
         assertThat(bucket.objects(roots).keySet()).isEqualTo(before);
+        follow(clone, advice);
         clone.run("config set remote.storage.delete.delay.ms=0");
         until(() -> bucket.store().list(roots, "").isEmpty());
     }

@@ -28,6 +28,11 @@ public record RemoteImage(PMap<Uuid, RemoteTopic> topics, PMap<String, Long> dis
         return partition(topicId, index).map(partition -> partition.current().log());
     }
 
+    /** Returns true if the cluster has a tiered topic or a restore point. */
+    public boolean refersToObjects() {
+        return !topics.isEmpty() || !restorePoints.kept().isEmpty();
+    }
+
     public RemoteImage with(Uuid id, RemoteTopic topic) {
         return new RemoteImage(topics.plus(id, topic), discarded, restorePoints);
     }

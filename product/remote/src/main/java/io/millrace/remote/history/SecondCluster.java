@@ -31,9 +31,7 @@ public record SecondCluster(String url, String key) {
 
     /** Call it for an unknown history. A cluster that began with empty disks shares no objects, and writes nothing. Blocks. */
     public static void announce(ObjectStore store, ClusterImage image) throws IOException {
-        boolean sharesObjects = !image.remote().topics().isEmpty()
-                || !image.remote().restorePoints().kept().isEmpty();
-        if (sharesObjects && find(store, image.clusterId()).isEmpty()) {
+        if (image.remote().refersToObjects() && find(store, image.clusterId()).isEmpty()) {
             store.put(
                     prefix(image.clusterId())
                             + HexFormat.of().toHexDigits(Uuid.randomUuid().getLeastSignificantBits()),

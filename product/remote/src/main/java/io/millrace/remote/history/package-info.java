@@ -1,4 +1,4 @@
-/** Detects restore points in the cluster's folder that the cluster has not taken, which stop all deletions there. */
+/** Stops all deletions in the cluster's folder if it has unknown restore points, or the cluster runs on copied data directories. */
 @NullMarked
 package io.millrace.remote.history;
 

@@ -5,6 +5,7 @@ import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.TopicTiering;
+import io.millrace.remote.history.FolderOwnership;
 import io.millrace.remote.upload.UploadStatus.Failure;
 import io.millrace.remote.upload.UploadStatus.PartitionStatus;
 import io.millrace.storage.LogStore.RetentionHold;
@@ -38,6 +39,11 @@ public final class RemoteUploads implements MetadataLog.ImageListener, AutoClose
         this.services = new UploadServices(environment);
         this.brokerId = environment.brokerId();
         this.replicas = replicas;
+    }
+
+    /** Lets sweeps delete only while the cluster owns its folder. */
+    public void requireOwnership(FolderOwnership ownership) {
+        services.ownership = Optional.of(ownership);
     }
 
     /** Lets a discarded folder be deleted although older restore points are kept, if a test says that none refers to it. */

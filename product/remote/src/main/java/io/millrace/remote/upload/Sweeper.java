@@ -2,6 +2,7 @@ package io.millrace.remote.upload;
 
 import com.google.common.math.LongMath;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.remote.history.FolderOwnership;
 import io.millrace.remote.history.SecondCluster;
 import io.millrace.remote.history.UnknownHistory;
 import io.millrace.remote.log.DamagedObjectException;
@@ -21,7 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the sweeps of one folder, one at a time. A sweep waits until no kept restore point can need its objects, and until this broker
  * has known it for {@code remote.storage.delete.delay.ms}, so that readers of older pointers have finished. No clocks are compared. It
- * deletes nothing while the store has an {@link UnknownHistory} or a {@link SecondCluster}. Used on the loop.
+ * deletes nothing while the store has an {@link UnknownHistory} or a {@link SecondCluster}, or without the
+ * {@link FolderOwnership}. Used on the loop.
  */
 final class Sweeper {
     private static final Logger LOG = LoggerFactory.getLogger(Sweeper.class);
@@ -99,11 +101,13 @@ final class Sweeper {
     private CompletableFuture<?> run(Sweep sweep) {
         ClusterImage image = services.image;
         ObjectStore store = services.environment.store();
+        Optional<FolderOwnership> ownership = services.ownership;
         return services.sweeps
                 .submit(() -> new Found(
                         search(sweep, store, image),
                         UnknownHistory.suspect(store, image),
-                        SecondCluster.find(store, image.clusterId())))
+                        SecondCluster.find(store, image.clusterId()),
+                        ownership.isEmpty() ? Optional.empty() : ownership.get().obstacle()))
                 .thenCompose(found -> services.latestImage().thenCompose(latest -> delete(sweep, found, latest)));
     }
 
@@ -126,13 +130,18 @@ final class Sweeper {
         }
     }
 
-    private record Found(Garbage garbage, Optional<UnknownHistory> history, Optional<SecondCluster> second) {}
+    private record Found(
+            Garbage garbage,
+            Optional<UnknownHistory> history,
+            Optional<SecondCluster> second,
+            Optional<String> otherOwner) {}
 
     private CompletableFuture<?> delete(Sweep sweep, Found found, ClusterImage latest) {
         Optional<String> obstacle = found.history()
                 .filter(history -> history.isUnknownTo(latest))
                 .map(UnknownHistory::message)
-                .or(() -> found.second().map(SecondCluster::message));
+                .or(() -> found.second().map(SecondCluster::message))
+                .or(found::otherOwner);
         if (obstacle.isPresent()) {
             return CompletableFuture.failedFuture(new IOException(obstacle.get()));
         }

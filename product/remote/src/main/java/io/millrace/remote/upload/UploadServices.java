@@ -8,10 +8,12 @@ import io.millrace.metadata.MetadataCommand.RemoteLogChange;
 import io.millrace.metadata.MetadataCommand.RemoteSweep;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.remote.RemoteSettings;
+import io.millrace.remote.history.FolderOwnership;
 import io.millrace.storage.LogStore.RetentionHold;
 import io.millrace.system.CheckSchedule;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -56,6 +58,9 @@ final class UploadServices {
 
     /** Tests whether no restore point refers to a discarded folder. Safe for any thread. */
     volatile Predicate<String> isReleased = _ -> false;
+
+    /** Empty in simulations, whose clusters have no copies. */
+    volatile Optional<FolderOwnership> ownership = Optional.empty();
 
     /** Safe for any thread. */
     volatile RetentionHold hold = RetentionHold.NONE;

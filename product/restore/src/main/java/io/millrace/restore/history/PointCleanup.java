@@ -15,7 +15,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Deletes the objects that no kept restore point needs. The caller must have ruled out an {@link UnknownHistory} and a
- * {@link SecondCluster} after its listing. Used by one thread. All methods block, unless they say otherwise.
+ * {@link SecondCluster} after its listing, and have the {@link FolderOwnership}. Used by one thread. All methods block, unless they say otherwise.
  */
 public final class PointCleanup {
     private final PointKeys keys;

@@ -1,5 +1,6 @@
 package io.millrace.storage.directory;
 
+import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.append.Appender;
 import io.millrace.storage.append.LogDirWorkers;
@@ -56,7 +57,7 @@ public final class LogDirectory {
         if (!disk.exists(path.resolve(Volume.TOPICS))) { // else the directory's own name is durable
             DirectoryCreation.create(disk, path);
         }
-        AutoCloseable lock = disk.lock(path.resolve(".lock"));
+        AutoCloseable lock = disk.lock(path.resolve(LogStore.LOCK_FILE));
         try {
             RunFile run = RunFile.begin(disk, path, config.clock().millis());
             Volume volume = new Volume(path, openFiles, config, threads.blocking());

@@ -92,8 +92,10 @@ public final class BrokerRemoteKeys {
                                         + " downloads cost money and the store checks its data itself.")
                         .clusterWide(),
                 broker(DISCARD_HISTORY, STRING, null, ValidValues.any())
-                        .doc("Id of an unknown history in tiered storage that the cluster may delete. Set it to the id"
-                                + " that 'millrace doctor' names, once you no longer need those restore points.")
+                        .doc(
+                                "Id of an unknown history in tiered storage that the cluster may delete, or of a moved cluster"
+                                        + " whose original is gone. Set it to the id that 'millrace doctor' names, once nothing needs the"
+                                        + " other cluster's objects.")
                         .clusterWide());
     }
 

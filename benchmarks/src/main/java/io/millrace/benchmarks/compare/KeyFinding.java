@@ -5,6 +5,8 @@ import io.millrace.api.find.FindQuery;
 import io.millrace.protocol.operation.OperationCall;
 import io.millrace.protocol.operation.OperationClient;
 import io.millrace.protocol.operation.OperationReply;
+import io.millrace.protocol.wire.EncodedProduce;
+import io.millrace.protocol.wire.ProducePipeline;
 import io.millrace.protocol.wire.WireConnection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,14 +18,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
 
@@ -34,6 +39,8 @@ final class KeyFinding {
     private static final String LATER = "Later search";
     private static final String QUIET = "No search";
     private static final int PARTITIONS = 3;
+    private static final int BATCH_BYTES = 256 << 10;
+    private static final int REQUESTS_IN_FLIGHT = 8;
     private static final int RECORDS_PER_TRACE = 2;
     private static final long PROBE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -53,10 +60,10 @@ final class KeyFinding {
                 // New topics have no filters.
                 List<LoadTopic> filled = new ArrayList<>();
                 for (int i = 0; i < topics; i++) {
-                    filled.add(cluster.createTopic(PARTITIONS, Map.of()));
-                    fill(cluster.bootstrapServers(), filled.getLast().name(), i);
+                    filled.add(cluster.createTopic(PARTITIONS, false));
                 }
                 List<String> names = filled.stream().map(LoadTopic::name).toList();
+                fill(cluster, names);
                 measure(cluster.bootstrapServers(), probe, names);
                 try (WireConnection connection = cluster.connect()) {
                     measureWithoutCommand(call -> send(connection, call), names);
@@ -69,24 +76,42 @@ final class KeyFinding {
         return results;
     }
 
-    /** Each topic has each key once, and every second record has a trace id of its own. */
-    private void fill(String address, String topic, int seed) throws Exception {
-        var random = new Random(seed);
-        Map<String, Object> config = Map.of("bootstrap.servers", address, "batch.size", 64 << 10, "linger.ms", 50);
-        try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
-            String padding = "x".repeat(Math.max(0, recordBytes - 80));
-            Future<?> last = CompletableFuture.completedFuture(null);
-            for (long n = 0; n < recordsPerTopic; n++) {
-                var next =
-                        new ProducerRecord<>(topic, key(n), "{\"total\":" + n % 997 + ",\"note\":\"" + padding + "\"}");
-                if (n % RECORDS_PER_TRACE == 0) {
-                    String trace = HexFormat.of().toHexDigits(random.nextLong()).repeat(2);
-                    next.headers().add("traceparent", Utils.utf8("00-" + trace + "-00f067aa0ba902b7-01"));
+    /** Each topic gets the same batches, which is several times as fast as a producer. Returns when they are on the disk. */
+    private void fill(MeasuredCluster cluster, List<String> names) throws Exception {
+        long startNanos = System.nanoTime();
+        var random = new Random(1);
+        int batchRecords = Math.max(1, BATCH_BYTES / recordBytes);
+        try (WireConnection connection = cluster.connect()) {
+            var pipeline = new ProducePipeline(connection, REQUESTS_IN_FLIGHT);
+            for (long first = 0; first < recordsPerTopic; first += batchRecords) {
+                MemoryRecords batch = MemoryRecords.withRecords(
+                        Compression.NONE,
+                        LongStream.range(first, Math.min(recordsPerTopic, first + batchRecords))
+                                .mapToObj(number -> order(number, random))
+                                .toArray(SimpleRecord[]::new));
+                int partition = (int) (first / batchRecords % PARTITIONS);
+                for (String topic : names) {
+                    pipeline.send(EncodedProduce.once(topic, partition, batch, LoopbackChannel.CLIENT_ID), _ -> {});
                 }
-                last = producer.send(next);
             }
-            last.get();
+            pipeline.flush();
         }
+        var _ = ServerProcesses.run(
+                "sync", "--file-system", Options.path("data").toString());
+        System.err.printf("Filled the topics in %.0f s%n", (System.nanoTime() - startNanos) / 1e9);
+    }
+
+    /** A topic has each key once, and every second record has a trace id of its own. */
+    private SimpleRecord order(long number, Random random) {
+        String value =
+                "{\"total\":" + number % 997 + ",\"note\":\"" + "x".repeat(Math.max(0, recordBytes - 80)) + "\"}";
+        var headers = new RecordHeaders();
+        if (number % RECORDS_PER_TRACE == 0) {
+            String trace = HexFormat.of().toHexDigits(random.nextLong()).repeat(2);
+            headers.add("traceparent", Utils.utf8("00-" + trace + "-00f067aa0ba902b7-01"));
+        }
+        return new SimpleRecord(
+                System.currentTimeMillis(), Utils.utf8(key(number)), Utils.utf8(value), headers.toArray());
     }
 
     private static String key(long number) {

@@ -31,10 +31,15 @@ public final class EncodedProduce {
     private final int batchAt;
 
     public EncodedProduce(String topic, MemoryRecords batch, String clientId) {
-        var request = LeaderClient.produceRequest(topic, Map.of(0, batch), TIMEOUT_MS);
-        ByteBuffer encoded = WireConnection.request(request, VERSION, clientId);
+        ByteBuffer encoded = once(topic, 0, batch, clientId);
         frame = ByteBuffer.allocateDirect(encoded.remaining()).put(encoded).flip();
         batchAt = frame.limit() - batch.sizeInBytes();
+    }
+
+    /** Returns a request in the heap, for a single use. */
+    public static ByteBuffer once(String topic, int partition, MemoryRecords batch, String clientId) {
+        return WireConnection.request(
+                LeaderClient.produceRequest(topic, Map.of(partition, batch), TIMEOUT_MS), VERSION, clientId);
     }
 
     /** Returns a batch of values that do not compress. */

@@ -28,6 +28,7 @@ import io.millrace.console.topics.TopicsPage;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
+import io.millrace.console.view.FormLocks;
 import io.millrace.console.view.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 /** The table of the requests below {@code /api/} that need a login. */
 final class ConsoleRoutes {
     private final List<Route> routes = new ArrayList<>();
+    private final FormLocks forms = new FormLocks();
 
     /** Builds the answer to a request. */
     interface Page {
@@ -143,7 +145,8 @@ final class ConsoleRoutes {
 
     /** For a page that answers {@link ConsoleRequest#isPreview} with a question, and changes nothing then. */
     private void postWithPreview(String name, Page page) {
-        routes.add(new Route("POST", name, null, page));
+        Page inTurn = (view, request) -> forms.inTurn(request, () -> page.answer(view, request));
+        routes.add(new Route("POST", name, null, inTurn));
     }
 
     private static Page withoutPreview(Page page) {

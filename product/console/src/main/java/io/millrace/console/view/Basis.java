@@ -8,7 +8,7 @@ import org.apache.kafka.common.utils.Utils;
 
 /**
  * The state on which a form is based. A page gets its token with the data, and sends it back with the change. The change is refused if the
- * state is another one by then. The check is not atomic with the change: it protects forms that were open for seconds or hours.
+ * state is another one by then. A broker runs the forms for one object in turn. Another broker or a command can still come between check and change.
  *
  * @param subject names what the form changes, at the start of a sentence
  * @param token a hash of the state

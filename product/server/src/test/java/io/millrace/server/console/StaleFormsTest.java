@@ -10,6 +10,11 @@ import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -64,6 +69,17 @@ class StaleFormsTest {
         return console.json(page).findValue("basis").asText();
     }
 
+    private static String retentionBasis(String topic) throws Exception {
+        return console.json("topic-config?topic=" + topic)
+                .path("rows")
+                .valueStream()
+                .filter(row -> row.path("key").asText().equals("retention.ms"))
+                .findFirst()
+                .orElseThrow()
+                .path("basis")
+                .asText();
+    }
+
     @Test
     void everyChangeRefusesAnotherBasis() throws Exception {
         createGroup("g");
@@ -89,14 +105,7 @@ class StaleFormsTest {
     @Test
     void settingIsStaleOnlyAfterAChangeOfItself() throws Exception {
         console.createTopic("set", 1);
-        String opened = console.json("topic-config?topic=set")
-                .path("rows")
-                .valueStream()
-                .filter(row -> row.path("key").asText().equals("retention.ms"))
-                .findFirst()
-                .orElseThrow()
-                .path("basis")
-                .asText();
+        String opened = retentionBasis("set");
         String save = "{'topic':'set','key':'retention.ms','value':'%s','basis':'" + opened + "'}";
         console.post("configure-topic", "{'topic':'set','key':'segment.ms','value':'1h'}");
         console.post("produce", "{'topic':'set','value':'v'}");
@@ -106,6 +115,39 @@ class StaleFormsTest {
         assertThat(console.send("configure-topic", save.formatted("8d")))
                 .contains("The setting retention.ms has changed");
         assertThat(console.get("topic-config?topic=set")).contains("'2592000000'");
+    }
+
+    /** Returns the answers to changes that are sent at the same time. */
+    private static List<String> sendTogether(String change, IntFunction<String> body) throws Exception {
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            return threads
+                    .invokeAll(IntStream.range(0, 6)
+                            .<Callable<String>>mapToObj(i -> () -> console.send(change, body.apply(i)))
+                            .toList())
+                    .stream()
+                    .map(Future::resultNow)
+                    .toList();
+        }
+    }
+
+    @Test
+    void savesOnlyOneOfTheFormsThatArriveTogether() throws Exception {
+        console.post("set-user", "{'name':'raced','password':'first'}");
+        console.createTopic("raced", 1);
+        for (int round = 1; round <= 3; round++) {
+            String user = "{'name':'raced','password':'p%d','basis':'" + basis("users?search=raced") + "'}";
+            String setting = "{'topic':'raced','key':'retention.ms','value':'" + round + "%dd','basis':'"
+                    + retentionBasis("raced") + "'}";
+
+            for (List<String> answers : List.of(
+                    sendTogether("set-user", user::formatted), sendTogether("configure-topic", setting::formatted))) {
+                assertThat(answers)
+                        .filteredOn(answer -> !answer.contains(STALE))
+                        .singleElement()
+                        .asString()
+                        .startsWith("200");
+            }
+        }
     }
 
     @Test

@@ -10,7 +10,7 @@ import { exactTime, knownZone, parseTime, TIME_FIELD, zone } from './time.js';
 
 const HOUR_MS = 3_600_000;
 const KINDS = { text: 'Text anywhere', key: 'Key', trace: 'Trace id' };
-const PERIODS = { '': 'Any time', 1: 'Last hour', 48: 'Last 2 days', 168: 'Last 7 days', time: 'From, to' };
+const PERIODS = { '': 'Any time', 1: 'Last hour', 48: 'Last 2 days', 168: 'Last 7 days', time: 'Between two times' };
 /** @type {Record<string, [string, string]>} */
 const STATES = { passed: ['passed', 'good'], behind: ['not yet', 'warning'], unknown: ['unknown', 'plain'] };
 
@@ -41,8 +41,9 @@ export function find(page) {
   const latest = check('Only the latest of each topic', h('input', { type: 'checkbox', name: 'latest', value: 'true', checked: page.query.has('latest') }));
   const form = h('form', { class: 'card search', 'aria-label': 'Search in topics' },
     h('div', { class: 'row' }, typed('Find', 'wanted', { type: 'search', required: true, placeholder: '4711' }), field('As', kind),
-      typed('Topics', 'topics', { placeholder: 'All, or shop.*' }), field('Period', period), h('button', { class: 'primary' }, 'Search')),
-    h('div', { class: 'row' }, times, typed('Filter (CEL)', 'filter', { class: 'mono', placeholder: 'value.total > 100' }), latest));
+      typed('Topics', 'topics', { placeholder: 'All, or shop.*' }), field('Period', period)),
+    h('div', { class: 'row' }, times, typed('Filter (CEL)', 'filter', { class: 'mono', placeholder: 'value.total > 100' }), latest,
+      h('button', { class: 'primary' }, 'Search')));
 
   function showFields() {
     times.forEach(label => { label.hidden = period.value !== 'time'; });
@@ -73,12 +74,12 @@ function rangeOf({ period, since, to }) {
 class Timeline {
   /** Counts starts and stops, so that late answers are dropped. */
   #run = 0;
-  #status = h('p', { class: 'note', role: 'status' });
+  #status = h('p', { class: 'verdict', role: 'status' });
   #progress = h('span');
   #problems = h('div', { role: 'alert' });
   #rows = h('div', { class: 'timeline' }, h('p', { class: 'empty' }, 'Enter an id to see what has happened to it, in all topics that you may read.'));
   #stop = button('Stop', () => this.#end('Stopped. The search is incomplete.'), 'small');
-  content = [this.#problems, h('div', { class: 'row toolbar' }, this.#status, this.#progress, this.#stop), this.#rows];
+  content = [h('div', { class: 'row toolbar' }, this.#status, this.#progress, this.#stop), this.#problems, this.#rows];
 
   /** @param {AbortSignal} signal ends the search */
   constructor(signal) {
@@ -109,7 +110,7 @@ class Timeline {
         if (run !== this.#run) return;
         entries.push(...answer.entries);
         if (answer.entries.length) this.#draw(entries);
-        this.#advance(answer, Boolean(query.topics?.trim()));
+        this.#advance(answer, query, entries.length);
         request = { cursor: answer.cursor };
         await new Promise(resolve => setTimeout(resolve, answer.waitMs));
       }
@@ -125,8 +126,8 @@ class Timeline {
     this.#problems.append(h('pre', { class: 'problem error' }, reason(error)));
   }
 
-  /** @param {Found} answer @param {boolean} namesTopics */
-  #advance({ cursor, summary }, namesTopics) {
+  /** @param {Found} answer @param {Values} query @param {number} rows includes the dead letters of the matches */
+  #advance({ cursor, summary }, query, rows) {
     const { topics, partitions, searchedPartitions, matches, omitted, readBytes, gaps, notes } = summary;
     show(this.#problems, gaps.map(gap => h('p', { class: 'problem warning' }, gap)), notes.map(text => h('p', { class: 'problem partial' }, text)));
     if (cursor) {
@@ -134,20 +135,23 @@ class Timeline {
       show(this.#progress, bar(searchedPartitions / Math.max(1, partitions), 'Searched partitions'));
       return;
     }
-    const extent = `${plural(topics, 'topic')}${namesTopics ? '' : ' that you may read'}`;
-    const shown = omitted ? ` Only the newest ${number(matches - omitted)} are shown: choose fewer topics or another period.` : '';
-    if (gaps.length) this.#end(`The search is incomplete. ${plural(matches, 'record')} found in the rest of ${extent}.${shown}`);
-    else this.#end(matches ? `${plural(matches, 'record')} found in ${extent}.${shown}` : `Not found in ${extent}.`);
+    const extent = `${plural(topics, 'topic')}${query.topics?.trim() ? '' : ' that you may read'}${query.fromMs || query.toMs ? ', in this period' : ''}`;
+    const letters = rows - (matches - omitted);
+    const more = (letters > 0 ? ` The timeline also has ${plural(letters, 'dead letter')}.` : '')
+      + (omitted ? ` Only the newest ${number(matches - omitted)} are shown: choose fewer topics or another period.` : '');
+    if (gaps.length) this.#end(`The search is incomplete. ${plural(matches, 'record')} found in the searched parts of ${extent}.${more}`);
+    else this.#end(matches ? `${plural(matches, 'record')} found in ${extent}.${more}` : `Not found in ${extent}.`);
   }
 
   /** @param {TimelineEntry[]} entries */
   #draw(entries) {
     show(this.#rows, table(entries, {
-      [`Time (${zone()})`]: entry => exactTime(entry.timestamp),
-      Topic: entry => [link('topic', entry.topic), h('div', { class: 'note' }, placeOf(entry, `partition ${entry.partition}, offset ${entry.offset}`))],
-      Key: ({ record }) => record && preview(record.key),
-      Value: ({ topic, record, error }) => record
-        ? h('button', { class: 'record', onclick: () => details({ topic }, record).catch(failure => this.#fail(failure)) }, preview(record.value))
+      [`Time (${zone()}) and topic`]: entry => [h('div', {}, exactTime(entry.timestamp)), link('topic', entry.topic),
+        h('div', { class: 'note' }, placeOf(entry, `partition ${entry.partition}, offset ${entry.offset}`))],
+      'Key and value': ({ topic, record, error }) => record
+        ? [h('div', { class: 'key' }, preview(record.key)),
+          h('button', { class: 'record', onclick: () => details({ topic }, record).catch(failure => this.#fail(failure)) },
+            h('span', { class: 'two-lines' }, preview(record.value)))]
         : note(error),
       Groups: outcome,
     }));

@@ -188,6 +188,13 @@ final class Browser implements AutoCloseable {
         awaitScript("return place === document.body;");
     }
 
+    void resize(int width) {
+        send(
+                "Emulation.setDeviceMetricsOverride",
+                session,
+                Map.of("width", width, "height", 800, "deviceScaleFactor", 1, "mobile", false));
+    }
+
     void downloadTo(Path folder) {
         send("Browser.setDownloadBehavior", "", Map.of("behavior", "allow", "downloadPath", folder.toString()));
     }

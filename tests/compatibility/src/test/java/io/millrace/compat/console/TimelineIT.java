@@ -80,6 +80,15 @@ class TimelineIT {
                             row -> assertThat(row).contains("dlq.shop.packing", "dead letter of shop.packing"),
                             row -> assertThat(row).contains("shop.shipments"));
             assertThat(browser.text()).doesNotContain("hr.", "dlq.hr", "secret");
+            assertThat(browser.text()).contains("The timeline also has 1 dead letter.");
+            for (int width : List.of(400, 860, 1280)) {
+                browser.resize(width);
+                assertThat(browser.evaluate(
+                                        "[...document.querySelectorAll('html, .timeline .table')].every(each => each.scrollWidth <= each.clientWidth)")
+                                .asBoolean())
+                        .as("the groups are in sight at %d pixels", width)
+                        .isTrue();
+            }
             browser.click("button.record");
             browser.press("Find this key in all topics");
             browser.awaitText("2 records found");

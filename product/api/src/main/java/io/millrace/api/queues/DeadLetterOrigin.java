@@ -3,6 +3,7 @@ package io.millrace.api.queues;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.utils.Utils;
 
@@ -18,6 +19,9 @@ public record DeadLetterOrigin(String group, String topic, String topicId, int p
     /** Tells the topic of a letter's record from a later one with the same name. */
     public static final String TOPIC_ID_HEADER = "millrace.dlq.topic.id";
 
+    /** Marks a copy, and names the record that was copied. */
+    private static final String REPLAY_HEADER = "millrace.replayed.from";
+
     private static final String CONNECT_PREFIX = "__connect.errors.";
     private static final Pattern PARTITION = Pattern.compile("\\d{1,9}");
     private static final Pattern OFFSET = Pattern.compile("\\d{1,18}");
@@ -28,11 +32,20 @@ public record DeadLetterOrigin(String group, String topic, String topicId, int p
         return of(headers, HEADER_PREFIX, text(headers, HEADER_PREFIX + "group"), text(headers, TOPIC_ID_HEADER));
     }
 
-    /** The same for a letter of any kind, also of a sink connector. */
+    /** The same for a letter of any kind, also of a sink connector. Empty for a replayed copy, unless that was given up again. */
     public static Optional<DeadLetterOrigin> ofAnyWriter(Header[] headers) {
+        if (lastIndex(headers, REPLAY_HEADER)
+                > Math.max(lastIndex(headers, CONNECT_PREFIX + "topic"), lastIndex(headers, HEADER_PREFIX + "topic"))) {
+            return Optional.empty();
+        }
         return isOfConnector(headers)
                 ? of(headers, CONNECT_PREFIX, "connect-" + text(headers, CONNECT_PREFIX + "connector.name"), "")
                 : of(headers);
+    }
+
+    /** Marks the headers of a copy, in place of an earlier mark. */
+    public static void markAsReplayed(Headers headers, String topic, int partition, long offset) {
+        headers.remove(REPLAY_HEADER).add(REPLAY_HEADER, Utils.utf8(topic + '-' + partition + '@' + offset));
     }
 
     /** The last writer counts, because a record that was sent again still has the headers of its earlier letter. */

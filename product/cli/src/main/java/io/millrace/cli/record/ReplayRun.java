@@ -1,10 +1,10 @@
 package io.millrace.cli.record;
 
+import io.millrace.api.queues.DeadLetterOrigin;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.CommandErrors;
 import io.millrace.cli.output.ProgressLine;
 import io.millrace.formats.HeaderNames;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends copies of records to a topic. The command's thread sends, and the producer's thread counts. */
 final class ReplayRun implements RecordDestination {
-    private static final String SOURCE_HEADER = "millrace.replayed.from";
     private static final String DEAD_LETTER_HEADER = "__dlq.errors.topic";
 
     private final Producer<byte[], byte[]> producer;
@@ -69,7 +68,7 @@ final class ReplayRun implements RecordDestination {
             sent.incrementAndGet();
             return;
         }
-        copy.headers().remove(SOURCE_HEADER).add(SOURCE_HEADER, source.getBytes(StandardCharsets.UTF_8));
+        DeadLetterOrigin.markAsReplayed(copy.headers(), next.topic(), next.partition(), next.offset());
         var _ = producer.send(copy, (_, error) -> {
             if (error == null) {
                 sent.incrementAndGet();

@@ -1,5 +1,6 @@
 package io.millrace.console.records;
 
+import io.millrace.api.queues.DeadLetterOrigin;
 import io.millrace.console.view.Basis;
 import io.millrace.console.view.ConfigListing;
 import io.millrace.console.view.ConsoleException;
@@ -38,6 +39,7 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
@@ -171,7 +173,14 @@ public record ProducePage(ConsoleView view) {
                     partition + " has no committed record at offset " + offset + ". Read the topic again");
         }
         ConsoleException.requireNone(HeaderNames.copyProblem(visitor.copy.headers()));
-        return visitor.copy;
+        SimpleRecord copy = visitor.copy;
+        if (DeadLetterOrigin.ofAnyWriter(copy.headers()).isEmpty()) {
+            return copy;
+        }
+        // Without the mark, a timeline would show the copy as another dead letter.
+        var headers = new RecordHeaders(copy.headers());
+        DeadLetterOrigin.markAsReplayed(headers, partition.topic(), partition.partition(), offset);
+        return new SimpleRecord(copy.timestamp(), copy.key(), copy.value(), headers.toArray());
     }
 
     private static final class RecordCopy implements FetchedBatches.Visitor {

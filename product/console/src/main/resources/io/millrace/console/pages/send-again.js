@@ -43,7 +43,7 @@ export function sendAgain(topic, records, basis) {
   const empty = origins.length && records.filter(record => !record.key && !record.value).length;
   let sent = 0;
   ask(`Send ${plural(records.length, 'record')} again`, [
-    h('p', {}, 'Keys, values and headers are copied byte for byte. The originals stay.'),
+    h('p', {}, 'Keys, values and headers are copied byte for byte. The copy of a dead letter also gets the header millrace.replayed.from. The originals stay.'),
     origins.length > 1 && h('p', { class: 'problem warning' }, `These dead letters come from several topics: ${origins.join(', ')}. Select those of one topic.`),
     empty > 0 && h('p', { class: 'problem warning' }, `${plural(empty, 'dead letter')} without key and value would be sent as empty records.`),
     input('To topic', 'target', { required: true, list: 'topic-names', value: proposal(topic, origins) }),

@@ -10,6 +10,7 @@ import io.millrace.compat.StartedBroker;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,10 +85,18 @@ abstract class ConsoleJobChecks {
         }
         clients = new JavaClients(broker.bootstrap(), security);
         colleague = clients.admin();
+        address = (listener.name().endsWith("SSL") ? "https" : "http") + "://127.0.0.1:" + port + "/#/";
+        enterConsole();
+    }
+
+    /** Waits for the console of a broker that has just started, and logs in. */
+    void enterConsole() {
         await().atMost(JavaClients.LIMIT)
                 .ignoreExceptions()
-                .untilAsserted(() -> new Socket(InetAddress.getLoopbackAddress(), port).close());
-        address = (listener.name().endsWith("SSL") ? "https" : "http") + "://127.0.0.1:" + port + "/#/";
+                .untilAsserted(() -> new Socket(
+                                InetAddress.getLoopbackAddress(),
+                                URI.create(address).getPort())
+                        .close());
         browser.open(address);
         if (hasLogins()) {
             logIn();
@@ -304,6 +313,48 @@ abstract class ConsoleJobChecks {
     }
 
     @Test
+    void sendsALetterAgainToThePartitionOfItsKeyAndMarksTheCopy() {
+        String topic = clients.createTopic("accounts", 3);
+        String letters = clients.createTopic("letters", 1);
+        var letter = new ProducerRecord<>(letters, "user-3", "rejected-once");
+        Map.of("topic", topic, "partition", "0", "offset", "0", "connector.name", "sink")
+                .forEach((name, value) -> letter.headers().add("__connect.errors." + name, Utils.utf8(value)));
+        try (var producer = clients.producer()) {
+            var _ = producer.send(new ProducerRecord<>(topic, 0, "user-3", "gold"));
+            var _ = producer.send(letter);
+        }
+        browser.open(address + "messages/" + letters);
+        browser.press("Send 1 again");
+        browser.click("button.primary");
+
+        await().atMost(JavaClients.LIMIT)
+                .untilAsserted(() -> assertThat(clients.readAll(topic, 3))
+                        .map(each -> each.partition() + " " + each.headers().lastHeader("millrace.replayed.from"))
+                        .satisfiesExactly(
+                                first -> assertThat(first).isEqualTo("0 null"),
+                                copy -> assertThat(copy).startsWith("0 RecordHeader")));
+    }
+
+    @Test
+    void countsTheLagInTimeFromTheUnreadRecordInsideABatch() {
+        String topic = clients.createTopic("spread", 1);
+        long nowMs = System.currentTimeMillis();
+        try (var producer = clients.producer(Map.of("linger.ms", "60000"))) {
+            for (int minutes : List.of(168, 52, 1)) {
+                var _ = producer.send(new ProducerRecord<>(topic, 0, nowMs - minutes * 60_000L, null, "v"));
+            }
+        }
+        JavaClients.done(colleague
+                .alterConsumerGroupOffsets("inside", Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(1)))
+                .all());
+
+        browser.open(address + "group/inside");
+
+        await().atMost(JavaClients.LIMIT)
+                .untilAsserted(() -> assertThat(browser.text()).containsPattern("Lag in time\\s+5\\d min"));
+    }
+
+    @Test
     void downloadsAllMatchesOrTheSelectedOnes(@TempDir Path folder) {
         String topic = clients.createTopic("many", 2);
         produce(
@@ -333,7 +384,6 @@ abstract class ConsoleJobChecks {
 
     @Test
     void tellsALiteralAclFromAPrefixInTheChanges() {
-
         var entry = new AccessControlEntry("User:bob", "*", AclOperation.READ, AclPermissionType.ALLOW);
         var literal = new AclBinding(new ResourcePattern(ResourceType.TOPIC, "hr.*", PatternType.LITERAL), entry);
         JavaClients.done(colleague.createAcls(List.of(literal)).all());

@@ -169,6 +169,16 @@ class ConsoleListenersIT {
                 browser.press("Changes");
                 browser.awaitText("file: " + files.resolve("old") + " -> " + files.resolve("new"));
             }
+
+            if (browser.text().contains("Log out")) {
+                browser.press("Log out");
+                browser.awaitText("Log in to Millrace");
+            }
+            broker.stop();
+            broker.startAgain();
+            enterConsole();
+            browser.press("Connectors");
+            browser.awaitText("There are no connectors");
         }
 
         private void createSink(String topic, Path file) {

@@ -279,6 +279,8 @@ abstract class RecordPageChecks {
         browser.awaitText("1\t0\t0\t0");
         browser.press("Close");
         assertThat(settleNextJob(topic, "accept")).isZero();
+        browser.press("Changes");
+        browser.awaitText("dead letters redriven: 1");
     }
 
     /** Returns the offset of the job. */

@@ -417,10 +417,11 @@ class FindCommandTest {
     }
 
     private static void sendLetter(String topic, long timeMs, String prefix, String... headers) {
-        var letter = new ProducerRecord<byte[], byte[]>(topic, 0, timeMs, null, null);
+        var letter = new ProducerRecord<byte[], byte[]>(topic, 0, timeMs, null, Utils.utf8("copy"));
         for (String header : headers) {
             String[] parts = header.split("=", 2);
-            letter.headers().add(parts[0].startsWith("_") ? parts[0] : prefix + parts[0], Utils.utf8(parts[1]));
+            letter.headers()
+                    .add(parts[0].matches("_.*|millrace.*") ? parts[0] : prefix + parts[0], Utils.utf8(parts[1]));
         }
         try (var producer = producer(Map.of())) {
             var _ = producer.send(letter);
@@ -442,6 +443,25 @@ class FindCommandTest {
                 .contains("tasks-0@1", "tasks.retry-0@0", "Found 3 records")
                 .containsOnlyOnce("dead letter for")
                 .containsOnlyOnce("given up by sorting:");
+    }
+
+    @Test
+    void takesAReplayedLetterOfAQueryOrConnectorForAnOrdinaryRecordUntilItIsGivenUpAgain() {
+        for (String prefix : List.of("__dlq.errors.", "__connect.errors.")) {
+            String topic = prefix.contains("dlq") ? "late" : "failed";
+            String[] origin = {"topic=source", "partition=0", "offset=0"};
+            sendLetter(topic, NOW_MS, prefix, origin);
+            commands.run("topic create " + topic + ".third");
+            commands.run("replay " + topic + " --into " + topic + ".third");
+            sendLetter(
+                    topic + ".again", NOW_MS, prefix, "millrace.replayed.from=a-0@0", origin[0], origin[1], origin[2]);
+
+            assertThat(search(query("source", "", "", topic + "*")).entries())
+                    .hasSize(3)
+                    .filteredOn(entry -> entry.deadLetterOf().isPresent())
+                    .map(TimelineEntry::topic)
+                    .containsExactly(topic, topic + ".again");
+        }
     }
 
     @Test
@@ -499,6 +519,40 @@ class FindCommandTest {
                 .isPositive();
         assertThat(commands.run(ExitCode.FAILED, "find --key 90210 --topic short"))
                 .contains("Not searched: short-0 (offset 0). Schema 77 is not in the registry");
+    }
+
+    @Test
+    void namesAnEnumKeyWhoseSchemaWasDeletedAlsoWithFilters() throws IOException {
+        commands.run("schema register other-value " + file("\"string\""));
+        commands.run("schema register state-key "
+                + Files.writeString(
+                        directory.resolve("s.proto"),
+                        "syntax = \"proto3\"; enum S { NEW = 0; SHIPPED = 1; } message K { S state = 1; }"));
+        commands.run("produce state --format json --key-schema state-key --file "
+                + file("{\"key\":{\"state\":\"SHIPPED\"},\"value\":\"" + "x".repeat(50_000) + "\"}"));
+        assertThat(commands.run("find --key SHIPPED --topic state")).contains("Found 1 record");
+
+        commands.run("schema delete state-key --yes");
+        commands.run("schema delete state-key --permanent --yes");
+
+        assertThat(search(query("", "20000001", "", "state")).isComplete()).isTrue();
+        assertThat(commands.run(ExitCode.FAILED, "find --key SHIPPED --topic state"))
+                .contains("Not searched: state-0 (offset 0)", "is not in the registry");
+    }
+
+    @Test
+    void searchesRandomIntegerKeysCompletelyAndWithFilters() {
+        long[] keys = new Random(1).longs(5_000, 1L << 32, 1_000_000_000_000L).toArray();
+        try (var producer = producer(Map.of())) {
+            for (long key : keys) {
+                var _ = producer.send(new ProducerRecord<>("longs", Longs.toByteArray(key), new byte[100]));
+            }
+        }
+
+        assertThat(commands.run("find --topic longs --key " + keys[4_000])).contains("Found 1 record");
+        Page later = search(query("", "alice", "", "longs"));
+        assertThat(later.isComplete()).isTrue();
+        assertThat(later.summary().skippedBytes()).isPositive();
     }
 
     @Test

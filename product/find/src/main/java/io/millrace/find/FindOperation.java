@@ -79,7 +79,7 @@ public final class FindOperation implements Operation<Request, Page> {
         return SearchAdmission.charged(context.access(), memory -> {
             SearchCursor saved = request.cursor().isEmpty() ? null : SearchCursor.parse(request.cursor(), memory);
             FindQuery query = saved == null ? request.query() : saved.query();
-            var _ = RecordCriteria.of(query, sources.registry().apply(context.access())); // refuses an invalid query
+            var _ = RecordCriteria.of(query, sources.schemas(context.access())); // refuses an invalid query
             var scope = new TopicScope(context.dispatcher().metadata().image(), context.access(), query);
             if (saved == null) {
                 scope.requireTopics(context);

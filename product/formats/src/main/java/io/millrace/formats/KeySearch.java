@@ -26,22 +26,27 @@ public final class KeySearch {
     /** The fields of Kafka Connect's JsonConverter with schemas. */
     private static final Set<String> ENVELOPE = Set.of("schema", "payload");
 
-    private final List<ByteBuffer> forms;
+    private static final long THREE_BYTE_NUMBERS = 1 << 24;
 
-    private KeySearch(Stream<String> texts) {
-        this.forms = texts.flatMap(KeySearch::formsOf)
+    private final List<ByteBuffer> forms;
+    private final boolean mayFitInThreeBytes;
+
+    private KeySearch(String... texts) {
+        this.mayFitInThreeBytes = Stream.of(texts).noneMatch(KeySearch::isLargeNumberOrUuid);
+        this.forms = Stream.of(texts)
+                .flatMap(KeySearch::formsOf)
                 .map(ByteBuffer::wrap)
                 .distinct()
                 .toList();
     }
 
     public static KeySearch exact(String key) {
-        return new KeySearch(Stream.of(key));
+        return new KeySearch(key);
     }
 
     /** Also finds the key without the space that was pasted around it. */
     public static KeySearch typed(String key) {
-        return new KeySearch(Stream.of(key, TextSearch.withoutPadding(key)));
+        return new KeySearch(key, TextSearch.withoutPadding(key));
     }
 
     private static Stream<byte[]> formsOf(String text) {
@@ -56,6 +61,16 @@ public final class KeySearch {
             forms.add(HexFormat.of().parseHex(text.replace("-", "")));
         }
         return forms.stream();
+    }
+
+    private static boolean isLargeNumberOrUuid(String text) {
+        Long number = Longs.tryParse(text);
+        return number == null ? UUID_TEXT.matcher(text).matches() : Math.abs(number) >= THREE_BYTE_NUMBERS;
+    }
+
+    /** Whether some schema could decode three bytes to this key. */
+    public boolean mayFitInThreeBytes() {
+        return mayFitInThreeBytes;
     }
 
     /** The bytes that a matching key, or its {@link #content}, has. */

@@ -101,6 +101,26 @@ public record RecordDecoding(@Nullable SchemaCache schemas, Decoding key, Decodi
         return decoded.format().equals(DecodedBytes.BINARY) && !isNumber ? decoded.problem() : null;
     }
 
+    /** As {@link #searchProblem}, but 16 bytes are no UUID if they begin with the id of a schema that cannot be read. */
+    public @Nullable String unreadProblem(ByteBuffer bytes, DecodedBytes decoded) {
+        return bytes.remaining() == 2 * Long.BYTES && namesUnreadableSchema(bytes)
+                ? decoded.problem()
+                : searchProblem(bytes, decoded);
+    }
+
+    boolean namesUnreadableSchema(ByteBuffer bytes) {
+        int id = FramedBytes.prefixId(bytes);
+        return schemas != null && id > 0 && schemas.isUnreadable(id);
+    }
+
+    /** Whether the bytes were written with another registry, which has given them an id that this one has never assigned. */
+    boolean namesForeignSchema(@Nullable ByteBuffer bytes) {
+        return schemas != null
+                && bytes != null
+                && hasLikelyPrefix(bytes)
+                && schemas.isUnassigned(FramedBytes.prefixId(bytes));
+    }
+
     /** As {@link #decode}, but on a cluster without a registry the bytes stay undecoded. Other records of the topic may need no schema. */
     public DecodedBytes decodeIfPossible(RecordPart part, ByteBuffer bytes, Iterable<Header> headers)
             throws IOException {
@@ -132,7 +152,9 @@ public record RecordDecoding(@Nullable SchemaCache schemas, Decoding key, Decodi
             return withoutSchema(bytes, framed, "There is no schema registry to ask for schema " + id);
         }
         try {
-            Optional<ParsedSchema> schema = schemas.find(id);
+            Optional<ParsedSchema> schema = header == null && bytes.remaining() == Long.BYTES
+                    ? schemas.findDoubtful(FramedBytes.prefixId(bytes))
+                    : schemas.find(id);
             return schema.isEmpty()
                     ? withoutSchema(bytes, framed, "Schema " + id + " is not in the registry")
                     : bySchema(bytes, framed, schema.get());

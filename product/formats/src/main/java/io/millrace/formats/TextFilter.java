@@ -82,11 +82,9 @@ public final class TextFilter {
         DecodedBytes decoded = decoding.preview(part, bytes, headers, 0);
         if (decoded.format().equals(DecodedBytes.BINARY) || decoded.format().equals(DecodedBytes.TEXT)) {
             problem = Optional.ofNullable(
-                            part.idHeader(headers) == null
-                                    ? RecordDecoding.searchProblem(bytes, decoded)
-                                    : decoded.problem())
-                    .or(() -> ShortPayloadGuess.of(bytes, decoded)
-                            .filter(guess -> asKey.forms().contains(guess.text()))
+                            part.idHeader(headers) == null ? decoding.unreadProblem(bytes, decoded) : decoded.problem())
+                    .or(() -> ShortPayloadGuess.of(bytes, decoded, entry.value(), decoding)
+                            .filter(guess -> guess.mayMatch(asKey))
                             .map(ShortPayloadGuess::problem))
                     .orElse(problem);
             return bytes;

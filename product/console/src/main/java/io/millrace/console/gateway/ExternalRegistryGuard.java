@@ -30,6 +30,9 @@ public record ExternalRegistryGuard(RegistryTransport registry, ClientAccess acc
 
     @Override
     public RegistryResponse send(RegistryRequest request) throws IOException {
+        if (access.isBroker() && request.method().equals("GET")) {
+            return exchange(request); // a search asks for the highest id
+        }
         Matcher subject = OF_SUBJECT.matcher(request.target());
         Matcher schema = OF_SCHEMA.matcher(request.target());
         if (!request.method().equals("GET") || !(subject.matches() || schema.matches())) {

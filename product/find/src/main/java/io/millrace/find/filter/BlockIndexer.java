@@ -26,7 +26,7 @@ public final class BlockIndexer {
 
     private static final int TERMS_MAX = 256 << 10;
     private static final int RECENT_TERMS = 4 << 10;
-    private static final int SCHEMAS_MAX = 8;
+    private static final int SCHEMAS_MAX = 64;
 
     /** With fewer bits, more than one block in twenty is read in vain. More bits gain nothing. */
     private static final int TERM_BITS_MIN = 6;
@@ -47,6 +47,7 @@ public final class BlockIndexer {
     private int count;
     private boolean hasOverflowed;
     private long keyStarts;
+    private boolean hasUnreadShortKeys;
     private long oldestMs;
     private long newestMs;
     private @Nullable Map<SchemaId, Long> keySchemas;
@@ -62,6 +63,7 @@ public final class BlockIndexer {
         count = 0;
         hasOverflowed = false;
         keyStarts = 0;
+        hasUnreadShortKeys = false;
         oldestMs = Long.MAX_VALUE;
         newestMs = Long.MIN_VALUE;
         keySchemas = new HashMap<>();
@@ -146,7 +148,9 @@ public final class BlockIndexer {
         addTime(entry.timestamp());
         KeyReader.Key key = wanted.keyReader().read(entry);
         key.texts().forEach(text -> addKey(text, text.position(), text.remaining()));
-        key.guess().map(ShortPayloadGuess::text).ifPresent(text -> addKey(text, text.position(), text.remaining()));
+        hasUnreadShortKeys |=
+                key.guess().filter(ShortPayloadGuess::hasUnreadSchema).isPresent();
+        key.guess().flatMap(ShortPayloadGuess::text).ifPresent(text -> addKey(text, text.position(), text.remaining()));
         if (keySchemas != null) {
             keySchemas.putAll(key.schema());
             keySchemas = key.problem().isPresent() || keySchemas.size() > SCHEMAS_MAX ? null : keySchemas;
@@ -194,6 +198,7 @@ public final class BlockIndexer {
                 newestMs,
                 new TermFilter(terms, count, bits),
                 keyStarts,
+                hasUnreadShortKeys,
                 keySchemas == null ? null : Map.copyOf(keySchemas)));
     }
 }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param endOffset exclusive
  * @param logBytes the size of its batches
  * @param keyStarts the {@linkplain Terms#startBit first bytes} of its keys
+ * @param hasUnreadShortKeys some keys of eight bytes may have a schema that was not read
  * @param keySchemas the fingerprints of the schemas that have decoded its keys. Null if some keys were not decoded
  */
 public record FilteredBlock(
@@ -20,6 +21,7 @@ public record FilteredBlock(
         long newestMs,
         TermFilter terms,
         long keyStarts,
+        boolean hasUnreadShortKeys,
         @Nullable Map<SchemaId, Long> keySchemas) {
     /** The objects of a block, with its entry in the cache. */
     static final int OBJECT_BYTES = 160;

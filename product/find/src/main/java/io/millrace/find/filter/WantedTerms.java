@@ -38,7 +38,10 @@ public final class WantedTerms {
     /** Whether the block has the keys as this user would decode them now. Blocks while a schema is fetched. */
     public boolean canUse(FilteredBlock block) {
         Map<SchemaId, Long> schemas = block.keySchemas();
-        return keys.length == 0 || (schemas != null && criteria.keys().hasSchemas(schemas));
+        boolean mayMatchUnreadKeys = block.hasUnreadShortKeys()
+                && criteria.key().filter(KeySearch::mayFitInThreeBytes).isPresent();
+        return keys.length == 0
+                || (schemas != null && !mayMatchUnreadKeys && criteria.keys().hasSchemas(schemas));
     }
 
     /** @param block one that {@link #canUse} accepts */

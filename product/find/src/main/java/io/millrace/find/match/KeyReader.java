@@ -9,11 +9,9 @@ import io.millrace.formats.RecordDecoding;
 import io.millrace.formats.ShortPayloadGuess;
 import io.millrace.formats.registry.FramedBytes;
 import io.millrace.formats.registry.RecordPart;
-import io.millrace.formats.registry.RegistryErrorException;
 import io.millrace.formats.registry.SchemaCache;
 import io.millrace.formats.registry.SchemaId;
 import io.millrace.formats.schema.InvalidSchemaException;
-import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaMismatchException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,6 +31,7 @@ public final class KeyReader {
     private static final int SCHEMA_ID_MAX = 1 << 24;
 
     private static final long NO_SCHEMA = 0;
+    private static final long UNASSIGNED = 1;
     private static final int FINGERPRINTS_MAX = 1_000;
 
     private final SchemaCache schemas;
@@ -43,7 +42,7 @@ public final class KeyReader {
      * @param texts the bytes of the key, and what they decode to
      * @param schema the id and the fingerprint of the schema on which the texts depend
      * @param problem why the texts lack the decoded key
-     * @param guess what the key may decode to, if it is taken for an integer
+     * @param guess what the key may decode to, if it can also be an integer
      */
     public record Key(
             List<ByteBuffer> texts,
@@ -86,23 +85,39 @@ public final class KeyReader {
         }
         try {
             SchemaId id = FramedBytes.of(key, idHeader).orElseThrow().id();
-            Map<SchemaId, Long> schema = Map.of(id, fingerprint(id));
             DecodedBytes decoded = decoding.decodeIfPossible(RecordPart.KEY, key, headers);
             if (decoded.format().equals(DecodedBytes.BINARY)) {
-                return new Key(
-                        texts,
-                        schema,
-                        Optional.ofNullable(RecordDecoding.searchProblem(key, decoded)),
-                        ShortPayloadGuess.of(key, decoded));
+                return undecoded(texts, id, decoded, entry);
             }
             add(
                     ByteBuffer.wrap(Utils.utf8(DecodedJson.of(decoded, key, KeySearch.DECODED_BYTES_MAX)
                             .text())),
                     texts);
-            return new Key(texts, schema, Optional.empty());
+            return new Key(texts, dependency(id), Optional.empty());
         } catch (IOException | SchemaMismatchException | InvalidSchemaException e) {
             return new Key(texts, Map.of(), Optional.of("Cannot read the schema of a key: " + e.getMessage()));
         }
+    }
+
+    /** A key whose schema was not read depends on no schema, because each search that it may match reads it again. */
+    private Key undecoded(List<ByteBuffer> texts, SchemaId id, DecodedBytes decoded, Record entry)
+            throws IOException, InvalidSchemaException {
+        Optional<String> problem = Optional.ofNullable(decoding.unreadProblem(entry.key(), decoded));
+        Optional<ShortPayloadGuess> guess = ShortPayloadGuess.of(entry.key(), decoded, entry.value(), decoding);
+        boolean isUnread = problem.isPresent()
+                || guess.filter(ShortPayloadGuess::hasUnreadSchema).isPresent();
+        return new Key(texts, isUnread ? Map.of() : dependency(id), problem, guess);
+    }
+
+    /** The next id of the registry stands for all unassigned ones, of which a block of integer keys can have thousands. */
+    private Map<SchemaId, Long> dependency(SchemaId id) throws IOException, InvalidSchemaException {
+        return isUnassigned(id)
+                ? Map.of(new SchemaId.Numeric(schemas.highestId().orElseThrow() + 1), UNASSIGNED)
+                : Map.of(id, fingerprint(id));
+    }
+
+    private boolean isUnassigned(SchemaId id) {
+        return id instanceof SchemaId.Numeric(int number) && schemas.isUnassigned(number);
     }
 
     private static void add(ByteBuffer text, List<ByteBuffer> texts) {
@@ -129,7 +144,10 @@ public final class KeyReader {
         if (known != null) {
             return known;
         }
-        long fingerprint = readable(id)
+        if (isUnassigned(id)) {
+            return UNASSIGNED;
+        }
+        long fingerprint = schemas.find(id)
                 .map(schema ->
                         Hashing.sha256().hashUnencodedChars(schema.canonical()).asLong())
                 .orElse(NO_SCHEMA);
@@ -137,17 +155,5 @@ public final class KeyReader {
             fingerprints.put(id, fingerprint);
         }
         return fingerprint;
-    }
-
-    /** An integer can begin like the id of another team's schema. The decoding reports a refusal if the key is no integer. */
-    private Optional<ParsedSchema> readable(SchemaId id) throws IOException, InvalidSchemaException {
-        try {
-            return schemas.find(id);
-        } catch (RegistryErrorException e) {
-            if (e.status() != 403) {
-                throw e;
-            }
-            return Optional.empty();
-        }
     }
 }

@@ -9,8 +9,6 @@ import io.millrace.formats.RecordFields;
 import io.millrace.formats.RecordFilter;
 import io.millrace.formats.TextFilter;
 import io.millrace.formats.TimeRange;
-import io.millrace.formats.registry.RegistryClient;
-import io.millrace.formats.registry.RegistryTransport;
 import io.millrace.formats.registry.SchemaCache;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -41,10 +39,10 @@ public final class RecordCriteria implements RecordSelection {
     private boolean hasEvaluated;
 
     /** @throws InvalidRequestException with a message for the user */
-    public static RecordCriteria of(FindQuery query, RegistryTransport registry) {
+    public static RecordCriteria of(FindQuery query, SchemaCache schemas) {
         try {
             requireBounded(query);
-            return new RecordCriteria(query, new SchemaCache(new RegistryClient(registry)));
+            return new RecordCriteria(query, schemas);
         } catch (IllegalArgumentException e) {
             throw new InvalidRequestException(e.getMessage() + '.', e);
         }
@@ -110,9 +108,7 @@ public final class RecordCriteria implements RecordSelection {
             return true;
         }
         found.problem().ifPresent(problems);
-        found.guess()
-                .filter(guess -> wanted.forms().contains(guess.text()))
-                .ifPresent(guess -> problems.accept(guess.problem()));
+        found.guess().filter(guess -> guess.mayMatch(wanted)).ifPresent(guess -> problems.accept(guess.problem()));
         return false;
     }
 

@@ -96,7 +96,7 @@ public final class ScanOperation implements Operation<Request, Reply> {
         ByteBuffer buffer =
                 Objects.requireNonNullElseGet(buffers.poll(), () -> ByteBuffer.allocateDirect(ScanStep.READ_BYTES));
         try {
-            var criteria = RecordCriteria.of(request.query(), sources.registry().apply(user));
+            var criteria = RecordCriteria.of(request.query(), sources.schemas(user));
             return new ScanStep(sources.replicas(), filters, lookups, request, criteria, pace, buffer).run();
         } finally {
             buffers.add(buffer);

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.api.find.FindQuery;
 import io.millrace.find.match.RecordCriteria;
+import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.RegistryResponse;
+import io.millrace.formats.registry.SchemaCache;
 import io.millrace.formats.registry.SchemaId;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -30,12 +32,13 @@ class FilterCacheTest {
     private final FilterCache cache = new FilterCache(BYTES_MAX, nanos::get);
 
     private static FilteredBlock block(long start, long end) {
-        return new FilteredBlock(start, end, 0, 0, 0, new TermFilter(new long[0], 0, 6_400), 0, Map.of());
+        return new FilteredBlock(start, end, 0, 0, 0, new TermFilter(new long[0], 0, 6_400), 0, false, Map.of());
     }
 
     private static WantedTerms wanted(String key) {
         var query = new FindQuery("", key, "", List.of(), "", List.of(), Optional.empty(), Optional.empty(), false, 1);
-        return WantedTerms.of(RecordCriteria.of(query, _ -> new RegistryResponse(404, "{}")))
+        return WantedTerms.of(RecordCriteria.of(
+                        query, new SchemaCache(new RegistryClient(_ -> new RegistryResponse(404, "{}")))))
                 .orElseThrow();
     }
 
@@ -101,7 +104,7 @@ class FilterCacheTest {
     @Test
     void blockIsNotUsedForKeysOnceTheirSchemaIdStandsForAnotherSchema() {
         var schemas = Map.<SchemaId, Long>of(new SchemaId.Numeric(1), 17L);
-        var block = new FilteredBlock(0, 1, 0, 0, 0, new TermFilter(new long[0], 0, 0), 0, schemas);
+        var block = new FilteredBlock(0, 1, 0, 0, 0, new TermFilter(new long[0], 0, 0), 0, false, schemas);
 
         assertThat(wanted("4711").canUse(block)).isFalse();
         assertThat(wanted("4711").canUse(block(0, 1))).isTrue();

@@ -2,12 +2,18 @@ package io.millrace.find.match;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.primitives.Longs;
 import io.millrace.api.find.FindQuery;
+import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.RegistryResponse;
+import io.millrace.formats.registry.SchemaCache;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -18,52 +24,122 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RecordCriteriaTest {
-    private static final List<RegistryResponse> REFUSALS = List.of(
-            new RegistryResponse(403, "{\"error_code\":40301,\"message\":\"Forbidden\"}"),
-            new RegistryResponse(404, "{\"error_code\":40403,\"message\":\"Not found\"}"));
+    private static final RegistryResponse FORBIDDEN =
+            new RegistryResponse(403, "{\"error_code\":40301,\"message\":\"Forbidden\"}");
+    private static final RegistryResponse MISSING =
+            new RegistryResponse(404, "{\"error_code\":40403,\"message\":\"Not found\"}");
+    private static final int UNTOLD = -1;
 
+    private int lookups;
+
+    /** The last two columns are for a registry that has never assigned the id, and for one whose schema is forbidden or deleted. */
     @ParameterizedTest
     @CsvSource({
-        "0000000001312d01, 20000001, match",
-        "0000000001312d01, 5, other",
-        "000000004dc4810b, 90210, unknown",
-        "000000004dc4810b, 90211, other",
-        "000000004d02ce49, 4711, unknown",
-        "000000004d000811, 17, unknown",
-        "000000004d0c6f726465722d, 5, unknown",
-        "0000deadbeef4abc8def0123456789ab, 5, other",
-        "0000deadbeef4abc8def0123456789ab, 0000dead-beef-4abc-8def-0123456789ab, match",
-        "000000004d146f726465722d31323334, 5, unknown"
+        "0000000001312d01, 20000001, match, match",
+        "0000000001312d01, 20000002, other, other",
+        "0000000001312d01, 0000dead-beef-4abc-8def-0123456789ab, other, other",
+        "0000000001312d01, 5, other, unknown",
+        "000000004dc4810b, 90210, unknown, unknown",
+        "000000004dc4810b, 90211, other, unknown",
+        "000000004d02ce49, 4711, unknown, unknown",
+        "000000004d000811, 17, unknown, unknown",
+        "000000004d000802, SHIPPED, other, unknown",
+        "000000004dc0c502, 2027-01-05, other, unknown",
+        "000000004d020406, '{\"a\":1,\"b\":2,\"c\":3}', other, unknown",
+        "000000004d0c6f726465722d, 5, unknown, unknown",
+        "0000deadbeef4abc8def0123456789ab, 5, other, unknown",
+        "0000deadbeef4abc8def0123456789ab, 0000dead-beef-4abc-8def-0123456789ab, match, match",
+        "000000004d146f726465722d31323334, 5, unknown, unknown"
     })
-    void reportsOnlyTheKeysThatAnUnreadableSchemaCouldMakeMatch(String hex, String wanted, String expected) {
-        for (RegistryResponse refusal : REFUSALS) {
-            for (FindQuery query : List.of(query("", wanted), query(wanted, ""))) {
-                List<String> problems = new ArrayList<>();
-                boolean matches = selects(query, refusal, hex, problems);
-
-                assertThat(matches ? "match" : problems.isEmpty() ? "other" : "unknown")
-                        .as("%s, %s", refusal, query)
-                        .isEqualTo(expected);
-            }
+    void reportsOnlyTheKeysThatAnUnreadableSchemaCouldMakeMatch(
+            String hex, String wanted, String ifUnassigned, String ifUnreadable) {
+        Record entry = entry(HexFormat.of().parseHex(hex), new byte[] {'v'});
+        for (FindQuery query : List.of(query("", wanted), query(wanted, ""))) {
+            assertThat(Stream.of(schemas(MISSING, 0), schemas(MISSING, UNTOLD)))
+                    .map(schemas -> outcome(RecordCriteria.of(query, schemas), entry))
+                    .as("%s", query)
+                    .containsOnly(ifUnassigned);
+            assertThat(Stream.of(schemas(FORBIDDEN, 1 << 24), schemas(FORBIDDEN, UNTOLD), schemas(MISSING, 1 << 24)))
+                    .map(schemas -> outcome(RecordCriteria.of(query, schemas), entry))
+                    .as("%s", query)
+                    .containsOnly(ifUnreadable);
         }
     }
 
     @Test
     void reportsAKeyThatMayBeATextOfTwoLetters() {
         List<String> problems = new ArrayList<>();
+        Record entry = entry(HexFormat.of().parseHex("000000004d044e4c"), new byte[] {'v'});
 
-        assertThat(selects(query("", "NL"), REFUSALS.getLast(), "000000004d044e4c", problems))
+        assertThat(RecordCriteria.of(query("", "NL"), schemas(MISSING, 0))
+                        .selects(new TopicPartition("t", 0), entry, problems::add))
                 .isFalse();
         assertThat(problems).singleElement().asString().contains("Schema 77");
     }
 
-    private static boolean selects(FindQuery query, RegistryResponse refusal, String keyHex, List<String> problems) {
-        var written = new SimpleRecord(0, HexFormat.of().parseHex(keyHex), new byte[] {'v'});
-        Record entry = MemoryRecords.withRecords(Compression.NONE, written)
+    @Test
+    void reportsAShortKeyBesideAValueOfAnotherRegistry() {
+        Record entry = entry(
+                HexFormat.of().parseHex("000000004d000802"), HexFormat.of().parseHex("000000004e0002"));
+
+        assertThat(outcome(RecordCriteria.of(query("", "SHIPPED"), schemas(MISSING, 3)), entry))
+                .isEqualTo("unknown");
+    }
+
+    @Test
+    void filterReportsAShortKeyOfAForbiddenSchema() {
+        var query = new FindQuery(
+                "", "", "", List.of(), "key == 'SHIPPED'", List.of(), Optional.empty(), Optional.empty(), false, 1);
+        Record entry = entry(HexFormat.of().parseHex("000000004d000802"), new byte[] {'v'});
+
+        assertThat(outcome(RecordCriteria.of(query, schemas(FORBIDDEN, 77)), entry))
+                .isEqualTo("unknown");
+    }
+
+    /** The registries are empty, have imported high ids, and do not tell their highest id. */
+    @ParameterizedTest
+    @CsvSource({"0, 0", "100500, 100", "-1, 100"})
+    void boundsTheLookupsForRandomIntegersAndStillFindsOne(int highestId, int expectedLookups) {
+        long[] keys = new Random(1).longs(5_000, 1 << 24, 1_000_000_000_000L).toArray();
+        String wanted = Long.toString(keys[4_000]);
+        for (FindQuery query : List.of(query("", wanted), query(wanted, ""))) {
+            lookups = 0;
+            var criteria = RecordCriteria.of(query, schemas(MISSING, highestId));
+
+            assertThat(LongStream.of(keys)
+                            .mapToObj(key -> outcome(criteria, entry(Longs.toByteArray(key), new byte[] {'v'})))
+                            .filter(outcome -> !outcome.equals("other")))
+                    .containsExactly("match");
+            assertThat(lookups).isEqualTo(expectedLookups);
+        }
+    }
+
+    private SchemaCache schemas(RegistryResponse toEachLookup, int highestId) {
+        return SchemaCache.forSearch(
+                new RegistryClient(_ -> {
+                    lookups++;
+                    return toEachLookup;
+                }),
+                new RegistryClient(request -> highestId == UNTOLD
+                        ? FORBIDDEN
+                        : new RegistryResponse(
+                                200,
+                                request.target().contains("fetchMaxId")
+                                        ? "{\"maxId\":" + highestId + "}"
+                                        : "[{\"id\":1}]")));
+    }
+
+    private static Record entry(byte[] key, byte[] value) {
+        return MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(0, key, value))
                 .records()
                 .iterator()
                 .next();
-        return RecordCriteria.of(query, _ -> refusal).selects(new TopicPartition("t", 0), entry, problems::add);
+    }
+
+    private static String outcome(RecordCriteria criteria, Record entry) {
+        List<String> problems = new ArrayList<>();
+        boolean matches = criteria.selects(new TopicPartition("t", 0), entry, problems::add);
+        return matches ? "match" : problems.isEmpty() ? "other" : "unknown";
     }
 
     private static FindQuery query(String text, String key) {

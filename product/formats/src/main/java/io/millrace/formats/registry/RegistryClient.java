@@ -66,6 +66,16 @@ public final class RegistryClient {
         return found.isEmpty() ? Optional.empty() : Optional.of(RegistryJson.source(found.get()));
     }
 
+    /** The highest id that the registry has assigned, also to a deleted schema. 0 if it lists no schema. Needs Read on all subjects. */
+    public int highestId() throws IOException {
+        List<JsonNode> first = RegistryJson.elements(send(RegistryRequest.get("/schemas?deleted=true&limit=1")));
+        if (first.isEmpty()) {
+            return 0;
+        }
+        int id = RegistryJson.number(first.getFirst(), "id");
+        return RegistryJson.number(send(RegistryRequest.get("/schemas/ids/" + id + "?fetchMaxId=true")), "maxId");
+    }
+
     /** The subjects that have a schema as one of their versions. */
     public List<String> subjectsOf(int id) throws IOException {
         return list("/schemas/ids/" + id + "/subjects?deleted=false").stream()

@@ -1,5 +1,6 @@
 package io.millrace.formats.registry;
 
+import com.google.common.base.Suppliers;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.millrace.formats.parser.SchemaParser;
@@ -9,7 +10,9 @@ import io.millrace.formats.schema.SchemaText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,9 @@ public final class SchemaCache {
     static final int WEIGHT_MAX = Math.clamp(Runtime.getRuntime().maxMemory() / 1024, 256 << 10, 4 << 20);
 
     private static final int SUBJECTS_MAX = 1_000;
+
+    /** The lookups without a schema after which {@link #findDoubtful} asks for no further id. */
+    private static final int MISSES_MAX = 100;
 
     static final int ENTRY_WEIGHT = 200;
     static final Duration RETRY_AFTER = Duration.ofSeconds(10);
@@ -35,6 +41,8 @@ public final class SchemaCache {
 
     private final RegistryClient client;
     private final LongSupplier nanoTime;
+    private final @Nullable Supplier<OptionalInt> highestId;
+    private int misses;
 
     /** One segment, because Guava divides the weight among them. Soft, because each of thousands of streams has a cache. */
     private final Cache<SchemaId, Entry> entries = CacheBuilder.newBuilder()
@@ -61,8 +69,64 @@ public final class SchemaCache {
     }
 
     SchemaCache(RegistryClient client, LongSupplier nanoTime) {
+        this(client, nanoTime, null);
+    }
+
+    private SchemaCache(RegistryClient client, LongSupplier nanoTime, @Nullable Supplier<OptionalInt> highestId) {
         this.client = client;
         this.nanoTime = nanoTime;
+        this.highestId = highestId;
+    }
+
+    /**
+     * Returns a cache for one step of a search, which bounds the lookups for integers that begin like an id.
+     *
+     * @param unrestricted reaches the same registry without the user's ACLs. It is asked only for the highest id, at most once
+     */
+    public static SchemaCache forSearch(RegistryClient client, RegistryClient unrestricted) {
+        return new SchemaCache(client, System::nanoTime, Suppliers.memoize(() -> {
+            try {
+                return OptionalInt.of(unrestricted.highestId());
+            } catch (IOException reportedByTheLookupsIfItIsAnOutage) {
+                return OptionalInt.empty();
+            }
+        }));
+    }
+
+    /** Empty unless this cache is for a search, and the registry tells it. */
+    public OptionalInt highestId() {
+        return highestId == null ? OptionalInt.empty() : highestId.get();
+    }
+
+    /** Whether the registry is known to have never assigned an id. */
+    public boolean isUnassigned(int id) {
+        return id > highestId().orElse(Integer.MAX_VALUE);
+    }
+
+    /**
+     * As {@link #find}, for the start of eight bytes that may be a 64-bit integer instead. Each such integer can have another id.
+     *
+     * @throws InvalidSchemaException also if a search has stopped asking
+     */
+    public synchronized Optional<ParsedSchema> findDoubtful(int number) throws IOException, InvalidSchemaException {
+        if (isUnassigned(number)) {
+            return Optional.empty();
+        }
+        var id = new SchemaId.Numeric(number);
+        if (highestId != null && misses >= MISSES_MAX && entries.getIfPresent(id) == null) {
+            throw new InvalidSchemaException(
+                    "It was not requested, because " + MISSES_MAX + " other ids had no readable schema");
+        }
+        return find(id);
+    }
+
+    /** Whether an id has or may have had a schema that this user does not get: a forbidden, unusable or deleted one. */
+    public boolean isUnreadable(int id) {
+        try {
+            return findDoubtful(id).isEmpty() && id <= highestId().orElse(0);
+        } catch (IOException | InvalidSchemaException reportedByTheDecoding) {
+            return true;
+        }
     }
 
     /**
@@ -143,6 +207,7 @@ public final class SchemaCache {
     }
 
     private Entry keep(SchemaId id, Entry entry) {
+        misses += entry.schema() == null ? 1 : 0;
         entries.put(id, entry);
         return entry;
     }

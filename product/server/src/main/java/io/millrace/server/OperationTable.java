@@ -84,7 +84,7 @@ final class OperationTable {
         all.add(new CheckPasswordsOperation(log));
         all.add(new CommitTableOperation(log));
         all.add(new CountDeadLettersOperation(shares.deadLetters()));
-        all.add(new DeleteTableOperation(log));
+        all.add(new DeleteTableOperation(log, connectors));
         all.add(new DescribeConnectorOffsetsOperation(workers));
         all.add(new DescribeConnectorsOperation(connectors));
         all.add(new ListConnectorClassesOperation(workers));

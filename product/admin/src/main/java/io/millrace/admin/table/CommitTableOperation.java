@@ -1,7 +1,6 @@
 package io.millrace.admin.table;
 
 import io.millrace.api.table.TableCommit;
-import io.millrace.api.table.TableNames;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
@@ -19,10 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.PolicyViolationException;
-import org.apache.kafka.common.resource.ResourceType;
 
 /** Replaces the entry of a table, if it is still the one that the writer has read. */
 public record CommitTableOperation(MetadataLog metadata) implements Operation<TableCommit, TableCommit.Result> {
@@ -44,19 +41,8 @@ public record CommitTableOperation(MetadataLog metadata) implements Operation<Ta
 
     @Override
     public void authorize(OperationContext context, TableCommit request) {
-        requireWriter(context, request.name());
+        new TableAccess(context, request.name()).requireGroup();
         context.requireOnTopic(AclOperation.READ, request.table().topic());
-    }
-
-    static void requireWriter(OperationContext context, String table) {
-        TableNames.problem(table).ifPresent(problem -> {
-            throw new InvalidRequestException(problem);
-        });
-        String group = TableNames.group(table);
-        if (!context.access().permits(AclOperation.READ, ResourceType.GROUP, group)) {
-            throw new GroupAuthorizationException(context.access().principal()
-                    + " needs the operation READ on the group " + group + " to change the table " + table + '.');
-        }
     }
 
     @Override
@@ -73,13 +59,16 @@ public record CommitTableOperation(MetadataLog metadata) implements Operation<Ta
     @Override
     public CompletableFuture<TableCommit.Result> run(OperationContext context, TableCommit request) {
         ClusterImage image = CommandResults.latestImage(metadata).join();
-        StoredTable next = request.table();
+        var access = new TableAccess(context, request.name());
+        Optional<StoredTable> present = image.state().get(StateParts.TABLES, request.name());
+        present.ifPresent(access::requireMayChange);
+        StoredTable next =
+                request.table().withOwner(present.map(StoredTable::owner).orElse(access.caller()));
         requireBounded(next);
         if (ReadOnly.followsAnotherCluster(image)) {
             throw new PolicyViolationException(
                     "This cluster is a standby, so it writes no tables. Use the primary, or promote it");
         }
-        Optional<StoredTable> present = image.state().get(StateParts.TABLES, request.name());
         if (present.isPresent() && !present.get().topic().equals(next.topic())) {
             throw new InvalidRequestException(
                     "The table " + request.name() + " belongs to another topic. Choose another name");

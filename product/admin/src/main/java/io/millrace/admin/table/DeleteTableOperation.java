@@ -1,5 +1,7 @@
 package io.millrace.admin.table;
 
+import io.millrace.admin.connector.ConnectorReports;
+import io.millrace.api.connector.SubmittedTable;
 import io.millrace.api.table.TableDeletion;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.operation.Operation;
@@ -12,10 +14,11 @@ import io.millrace.metadata.StateParts;
 import io.millrace.protocol.operation.OperationType;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 
 /** Removes the entry of a table. Its writer stops at the next commit. */
-public record DeleteTableOperation(MetadataLog metadata) implements Operation<TableDeletion, OperationType.Empty> {
+public record DeleteTableOperation(MetadataLog metadata, ConnectorReports connectors)
+        implements Operation<TableDeletion, OperationType.Empty> {
     @Override
     public OperationType<TableDeletion, OperationType.Empty> type() {
         return TableDeletion.TYPE;
@@ -28,7 +31,10 @@ public record DeleteTableOperation(MetadataLog metadata) implements Operation<Ta
 
     @Override
     public void authorize(OperationContext context, TableDeletion request) {
-        CommitTableOperation.requireWriter(context, request.name());
+        var access = new TableAccess(context, request.name());
+        if (!access.administersCluster()) {
+            access.requireGroup();
+        }
     }
 
     @Override
@@ -43,12 +49,26 @@ public record DeleteTableOperation(MetadataLog metadata) implements Operation<Ta
 
     @Override
     public CompletableFuture<OperationType.Empty> run(OperationContext context, TableDeletion request) {
-        CommandResults.latestImage(metadata)
-                .join()
-                .state()
-                .get(StateParts.TABLES, request.name())
-                .ifPresent(table -> context.requireOnTopic(AclOperation.READ, table.topic()));
+        var access = new TableAccess(context, request.name());
+        if (!access.administersCluster()) {
+            CommandResults.latestImage(metadata)
+                    .join()
+                    .state()
+                    .get(StateParts.TABLES, request.name())
+                    .ifPresent(access::requireMayChange);
+            requireNoConnector(access);
+        }
         return context.submit(new MetadataCommand.ChangeState(List.of(StateParts.TABLES.remove(request.name()))))
                 .thenApply(_ -> context.changed("table", request.name(), "deleted"));
+    }
+
+    /** An administrator's command has just deleted the connector, which the reports of the workers may still have. */
+    private void requireNoConnector(TableAccess access) {
+        if (connectors.list().rows().stream().anyMatch(row -> SubmittedTable.writes(row.connector(), access.name()))) {
+            throw new ClusterAuthorizationException("The table " + access.name()
+                    + " is submitted, so a worker would create it again. " + access.caller()
+                    + " needs the operation ALTER on the cluster to delete its connector. Ask an administrator to run: millrace table delete "
+                    + access.name());
+        }
     }
 }

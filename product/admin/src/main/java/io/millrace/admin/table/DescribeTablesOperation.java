@@ -44,6 +44,11 @@ public record DescribeTablesOperation(MetadataLog metadata, EffectiveConfig conf
     @Override
     public CompletableFuture<TableList> run(OperationContext context, TableList.Request request) {
         ClusterImage image = CommandResults.latestImage(metadata).join();
+        if (!request.topic().isEmpty()) {
+            var access = new TableAccess(context, request.name());
+            access.requireGroup();
+            image.state().get(StateParts.TABLES, request.name()).ifPresent(access::requireMayChange);
+        }
         boolean seesAll = context.access().allowsOnCluster(AclOperation.DESCRIBE_CONFIGS);
         List<TableList.Row> rows = image.state().keys(StateParts.TABLES).stream()
                 .filter(name -> request.name().isEmpty() || request.name().equals(name))

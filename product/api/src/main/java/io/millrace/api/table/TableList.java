@@ -18,7 +18,7 @@ public record TableList(List<Row> rows, long nowMs, boolean isCompacted) {
 
     /**
      * @param name empty for all tables
-     * @param topic may be empty
+     * @param topic empty, except in the request of a writer. That fails unless the user may write the table, so it is refused before its first file
      */
     public record Request(String name, String topic) {}
 

@@ -15,7 +15,7 @@ public final class TableNames {
 
     private TableNames() {}
 
-    /** The group that shows the table's lag, and whose ACLs decide who may write the table. A prefix of the name covers it. */
+    /** The group that shows the table's lag. A writer needs Read on it, which an ACL with a prefix of the table's name gives. */
     public static String group(String table) {
         return table + "-table";
     }

@@ -13,8 +13,8 @@ class TableHealthTest {
     /** The last commit was at the time 0. */
     private static String state(long intervalMs, long waitedMs, long nowMs) {
         var place = new StoredTable.Place("file:///t", "", "", false, "");
-        var table =
-                new StoredTable("id", "", "t", place, "m", "", new StoredTable.Totals(1, 1, 1, 0, 0, intervalMs), "");
+        var table = new StoredTable(
+                "id", "", "t", "", place, "m", "", new StoredTable.Totals(1, 1, 1, 0, 0, intervalMs), "");
         var lag = new LagRow(TableNames.group("t"), "t", 0, 1, 2, 1, waitedMs, "consumer", false);
         return TableHealth.of(new TableList.Row("t", table), List.of(lag), nowMs)
                 .state();

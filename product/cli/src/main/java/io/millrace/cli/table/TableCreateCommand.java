@@ -1,7 +1,6 @@
 package io.millrace.cli.table;
 
 import com.google.common.base.Joiner;
-import io.millrace.api.connector.ConnectorVerdict;
 import io.millrace.api.connector.SubmittedQuery;
 import io.millrace.api.connector.SubmittedTable;
 import io.millrace.api.table.TableNames;
@@ -100,7 +99,7 @@ final class TableCreateCommand extends ResultCommand {
             names = "--interval",
             paramLabel = "TIME",
             description = "The time between commits. Default: ${DEFAULT-VALUE}.")
-    String interval = "30s";
+    String interval = SubmittedTable.INTERVAL_DEFAULT;
 
     @Option(
             names = "--retention",
@@ -233,8 +232,6 @@ final class TableCreateCommand extends ResultCommand {
                                 : option.originalStringValues().getLast());
             }
         }
-        config.put("connector.class", SubmittedTable.CONNECTOR_CLASS);
-        config.put(SubmittedTable.TABLE, name);
         config.put(SubmittedTable.LOCATION, resolved.location());
         config.put("endpoint", resolved.endpoint());
         config.put("region", resolved.region());
@@ -248,10 +245,7 @@ final class TableCreateCommand extends ResultCommand {
                         ? ""
                         : place.catalogConfig.toAbsolutePath().toString());
         config.put(SubmittedQuery.TIME_ZONE, sql.isEmpty() ? "" : SubmittedQuery.timeZone(ZoneId.systemDefault()));
-        config.put(
-                ConnectorVerdict.STALL_KEY,
-                Long.toString(millis("--interval", interval) + 2 * ConnectorVerdict.STALL_MS_DEFAULT));
-        config.values().removeIf(String::isEmpty);
-        return config;
+        var _ = millis("--interval", interval);
+        return SubmittedTable.config(name, config);
     }
 }

@@ -3,9 +3,7 @@ package io.millrace.cli.table;
 import io.millrace.api.connector.ConnectorChange;
 import io.millrace.api.connector.ConnectorList;
 import io.millrace.api.connector.SubmittedTable;
-import io.millrace.api.table.TableDeletion;
 import io.millrace.api.table.TableList;
-import io.millrace.api.table.TableNames;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
@@ -52,7 +50,7 @@ final class TableDeleteCommand extends AdminCommand {
                         new ConnectorChange(row.workers(), row.connector().name(), ConnectorChange.DELETE, Map.of()));
             }
         });
-        operations(admin).call(TableDeletion.TYPE, new TableDeletion(name));
+        TableRemoval.remove(admin, name, this::warn);
         printResult(
                 "Deleted the table " + name + ". Its files stay in "
                         + table.place().location() + '.',
@@ -68,13 +66,10 @@ final class TableDeleteCommand extends AdminCommand {
     private List<ConnectorList.Row> submitted(Admin admin) {
         try {
             return ConnectorList.find(operations(admin)).stream()
-                    .filter(row -> row.connector().type().equals(SubmittedTable.TYPE)
-                            && row.connector().consumerGroup().equals(TableNames.group(name)))
+                    .filter(row -> SubmittedTable.writes(row.connector(), name))
                     .toList();
         } catch (AuthorizationException denied) {
-            warn(
-                    "You may not see connectors. If the table was submitted, it returns until an administrator deletes its connector.");
-            return List.of();
+            return List.of(); // the broker refuses this user the deletion of a submitted table
         }
     }
 }

@@ -109,6 +109,8 @@ final class TableStatusCommand extends AdminCommand {
                 row.name(),
                 "topic",
                 table.topic(),
+                "owner",
+                table.owner(),
                 "state",
                 health.state(),
                 "problem",

@@ -3,6 +3,7 @@ package io.millrace.metadata.state;
 /**
  * The entry of an Iceberg table in the cluster's catalogue. Brokers never open its files.
  *
+ * @param owner the principal that has created the entry. The broker sets it
  * @param metadataLocation the current metadata file; empty before the first commit
  * @param metadata the JSON that readers get, compressed with gzip, in base64. Empty for a table of an outside catalogue
  * @param problem the reason why the writer has stopped or retries; empty if there is none
@@ -11,6 +12,7 @@ public record StoredTable(
         String id,
         String replaces,
         String topic,
+        String owner,
         Place place,
         String metadataLocation,
         String metadata,
@@ -48,6 +50,10 @@ public record StoredTable(
     }
 
     public StoredTable withMetadata(String other) {
-        return new StoredTable(id, replaces, topic, place, metadataLocation, other, totals, problem);
+        return new StoredTable(id, replaces, topic, owner, place, metadataLocation, other, totals, problem);
+    }
+
+    public StoredTable withOwner(String other) {
+        return new StoredTable(id, replaces, topic, other, place, metadataLocation, metadata, totals, problem);
     }
 }

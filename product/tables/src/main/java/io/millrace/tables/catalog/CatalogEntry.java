@@ -106,6 +106,7 @@ public final class CatalogEntry {
                 Uuid.randomUuid().toString(),
                 known.map(StoredTable::id).orElse(""),
                 topic,
+                "",
                 place,
                 metadataLocation,
                 served,

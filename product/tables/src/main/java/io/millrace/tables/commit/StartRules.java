@@ -31,9 +31,12 @@ public record StartRules(
         Map<Integer, TableProgress.Mark> marks = new HashMap<>(table.marks());
         if (!marks.isEmpty() && !isSameTopic(table)) {
             if (!acceptsLoss && marks.values().stream().anyMatch(mark -> mark.next() > 0)) {
+                String cause = table.clusterId().equals(clusterId)
+                        ? "it was created again"
+                        : "it belongs to another cluster, or a forced failover has lost the table's last records";
                 throw TableException.stopped(
-                        "The topic '" + topic + "' is not the one whose records the table has: it was created again, or"
-                                + " belongs to another cluster. Create a table with another name. To add all its records to this one, "
+                        "The topic '" + topic + "' does not continue the records of the table: " + cause
+                                + ". Create a table with another name. To add all its records to this one, also those that it has already, "
                                 + ACCEPT_LOSS);
             }
             marks.clear();

@@ -174,6 +174,7 @@ public final class TableWriter {
     }
 
     private StartRules start(SourceTopic.State topic, boolean acceptsLoss) {
+        new TableGroup(tools.clients().admin(), spec.name()).requireUnused();
         Optional<TableMetadata> table = commits.load();
         table.ifPresent(found -> {
             spec.requireFitting(found);
@@ -296,6 +297,6 @@ public final class TableWriter {
         return marks.entrySet().stream()
                 .collect(Collectors.toMap(
                         mark -> new TopicPartition(spec.topic(), mark.getKey()),
-                        mark -> new OffsetAndMetadata(mark.getValue().next())));
+                        mark -> TableGroup.offset(mark.getValue().next())));
     }
 }

@@ -65,7 +65,7 @@ public final class ApplyCommand extends ResultCommand {
             description = {
                 "Allow changes that remove data or access. After an equals sign, only those of some kinds: topics,",
                 "topicConfigs (such as a shorter retention), partitions (more of them move keys),",
-                "queues, acls, users, userGroups, quotas, limits, schemas, connectors."
+                "queues, acls, users, userGroups, quotas, limits, schemas, connectors, tables."
             })
     List<String> allowRemoval = new ArrayList<>();
 

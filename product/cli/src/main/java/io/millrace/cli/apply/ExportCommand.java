@@ -1,5 +1,7 @@
 package io.millrace.cli.apply;
 
+import io.millrace.api.connector.SubmittedTable;
+import io.millrace.api.table.TableList;
 import io.millrace.cli.apply.cluster.ClusterStateReader;
 import io.millrace.cli.apply.file.ExportDocument;
 import io.millrace.cli.apply.plan.ActualState;
@@ -10,6 +12,7 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.registry.RegistryConnection;
 import io.millrace.cli.registry.RegistryOptions;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.apache.kafka.clients.admin.Admin;
@@ -21,10 +24,10 @@ import picocli.CommandLine.Mixin;
         name = "export",
         header = "Print topics, access, schemas and connectors as YAML.",
         description = """
-        The file has topics, queues, ACLs, users and their groups, quotas, limits, schemas and
-        connectors, for 'millrace apply'. It has no records, offsets or passwords: 'millrace
-        backup' saves records and offsets. If you may not see everything, the file says what it
-        lacks, and the exit code is 1.\
+        The file has topics, queues, ACLs, users and their groups, quotas, limits, schemas,
+        connectors and submitted tables, for 'millrace apply'. It has no records, offsets or
+        passwords: 'millrace backup' saves records and offsets. If you may not see everything,
+        the file says what it lacks, and the exit code is 1.\
         """,
         footer = """
         Examples:
@@ -46,6 +49,16 @@ public final class ExportCommand extends AdminCommand {
             ExportDocument.omissions(state).forEach(this::warn); // JSON has no comments
         } else {
             print(ExportDocument.yaml(state));
+        }
+        List<String> withoutWorker = TableList.all(operations(admin)).stream()
+                .map(TableList.Row::name)
+                .filter(table -> state.resources().connectors().values().stream()
+                        .noneMatch(each -> SubmittedTable.isTable(each.config())
+                                && table.equals(each.config().get(SubmittedTable.TABLE))))
+                .toList();
+        if (!withoutWorker.isEmpty() && state.gaps().isEmpty()) {
+            warn("Without the tables that are not submitted, because only their commands have their options: "
+                    + String.join(", ", withoutWorker) + '.');
         }
         if (!state.traits().inactiveGroups().isEmpty()) {
             warn("The ACLs for these inactive groups match no client here, but would in another cluster: "

@@ -8,6 +8,7 @@ import io.millrace.api.report.ActivityQuery.Subject;
 import io.millrace.api.report.DeletedTopicRow;
 import io.millrace.cli.apply.plan.Change;
 import io.millrace.cli.apply.plan.ChangeRequest;
+import io.millrace.cli.apply.plan.ResourceId;
 import io.millrace.cli.apply.plan.Resources;
 import io.millrace.cli.apply.plan.Resources.TopicSpec;
 import io.millrace.cli.apply.plan.Section;
@@ -15,6 +16,7 @@ import io.millrace.cli.apply.plan.SettingDiff;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.group.QueueSetup;
 import io.millrace.cli.report.ActivityClient;
+import io.millrace.cli.table.TableRemoval;
 import io.millrace.cli.user.PasswordRequests;
 import io.millrace.client.ClusterAdmin;
 import io.millrace.client.Pieces;
@@ -74,7 +76,7 @@ public record ChangeSender(
         for (List<Change> similar : byRank.values()) {
             boolean isBatched = switch (similar.getFirst().id().section()) {
                 case TOPICS, QUOTAS, LIMITS, ACLS -> true;
-                case QUEUES, USERS, USER_GROUPS, SCHEMAS, CONNECTORS -> false;
+                case QUEUES, USERS, USER_GROUPS, SCHEMAS, CONNECTORS, TABLES -> false;
             };
             batches.addAll(Pieces.of(similar, change -> change.text().length(), isBatched ? BATCH_MAX : 1));
         }
@@ -90,7 +92,7 @@ public record ChangeSender(
                         && getsNewLimits(failure.getKey(), changes));
         warnOfDeletedTopics(changes);
         Set<Section> ofAdministrators =
-                EnumSet.of(Section.ACLS, Section.USERS, Section.USER_GROUPS, Section.CONNECTORS);
+                EnumSet.of(Section.ACLS, Section.USERS, Section.USER_GROUPS, Section.CONNECTORS, Section.TABLES);
         changes.stream()
                 .filter(change -> ofAdministrators.contains(change.id().section()))
                 .findFirst()
@@ -197,7 +199,8 @@ public record ChangeSender(
 
     /** For the requests that the cluster cannot check in advance. */
     private Consumer<Change> startUnchecked(List<Change> batch) {
-        String name = batch.getFirst().id().name();
+        ResourceId id = batch.getFirst().id();
+        String name = id.name();
         return switch (batch.getFirst().request()) {
             case ChangeRequest.DeleteTopic _ ->
                 byName(admin.deleteTopics(
@@ -210,12 +213,8 @@ public record ChangeSender(
                 _ -> alterGroups(UserGroupsReport.Change.ofUser(user, List.of(name), List.of()));
             case ChangeRequest.RemoveMember(String user) ->
                 _ -> alterGroups(UserGroupsReport.Change.ofUser(user, List.of(), List.of(name)));
-            case ChangeRequest.PutConnector put -> _ -> putConnector.accept(name, put);
-            case ChangeRequest.DeleteConnector(String workers) ->
-                _ -> ClusterAdmin.operations(admin)
-                        .call(
-                                ConnectorChange.TYPE,
-                                new ConnectorChange(workers, name, ConnectorChange.DELETE, Map.of()));
+            case ChangeRequest.PutConnector put -> _ -> putConnector.accept(id.connector(), put);
+            case ChangeRequest.DeleteConnector(String workers) -> _ -> deleteConnector(workers, id);
             case ChangeRequest.RegisterSchema(SchemaSource source) ->
                 inRegistry(() -> registry.register(name, source, false));
             case ChangeRequest.SetCompatibility(var level) ->
@@ -248,6 +247,16 @@ public record ChangeSender(
             Function<List<AclBinding>, Map<AclBinding, KafkaFuture<Void>>> send) {
         var results = send.apply(batch.stream().map(Change::request).map(acl).toList());
         return change -> await(results.get(acl.apply(change.request())));
+    }
+
+    private void deleteConnector(String workers, ResourceId id) {
+        ClusterAdmin.operations(admin)
+                .call(
+                        ConnectorChange.TYPE,
+                        new ConnectorChange(workers, id.connector(), ConnectorChange.DELETE, Map.of()));
+        if (id.section() == Section.TABLES) {
+            TableRemoval.remove(admin, id.name(), warnings);
+        }
     }
 
     private static NewTopic newTopic(String name, TopicSpec topic) {

@@ -7,6 +7,7 @@ import io.millrace.api.admin.UserGroupsReport;
 import io.millrace.api.connector.ConnectorComparison;
 import io.millrace.api.connector.ConnectorList;
 import io.millrace.api.connector.ConnectorVerdict;
+import io.millrace.api.table.TableNames;
 import io.millrace.api.teams.TeamsReport;
 import io.millrace.cli.apply.plan.ActualState;
 import io.millrace.cli.apply.plan.ClusterTraits;
@@ -108,7 +109,7 @@ public final class ClusterStateReader {
         if (needs(Section.LIMITS, wanted.quotasIn(Section.LIMITS))) {
             orGap("the limits", "DescribeConfigs", this::readLimits);
         }
-        if (needs(Section.CONNECTORS, wanted.connectors())) {
+        if (needs(Section.CONNECTORS, wanted.connectors()) || prefixes.has(Section.TABLES)) {
             orGap("the connectors", "Describe", this::readConnectors);
         }
         if (prefixes.has(Section.TOPICS)) {
@@ -234,16 +235,20 @@ public final class ClusterStateReader {
         Optional<ConnectorList> list =
                 ClusterAdmin.operations(admin).find(ConnectorList.TYPE, new OperationType.Empty());
         if (list.isEmpty()) {
-            unsupported.put(
-                    Section.CONNECTORS,
-                    "The cluster does not manage connectors. It is Apache Kafka, or an older Millrace.");
+            for (Section section : List.of(Section.CONNECTORS, Section.TABLES)) {
+                unsupported.put(
+                        section, "The cluster does not manage connectors. It is Apache Kafka, or an older Millrace.");
+            }
             return;
         }
         workers.addAll(list.get().activeWorkers());
         Map<String, List<ConnectorList.Row>> byName = list.get().rows().stream()
                 .collect(Collectors.groupingBy(row -> row.connector().name(), TreeMap::new, Collectors.toList()));
         byName.forEach((name, rows) -> {
-            if (wanted.connectors().containsKey(name) || prefixes.covers(Section.CONNECTORS, name)) {
+            boolean mayBeTable = prefixes.of(Section.TABLES).stream()
+                    .map(TableNames::connector)
+                    .anyMatch(name::startsWith);
+            if (wanted.connectors().containsKey(name) || prefixes.covers(Section.CONNECTORS, name) || mayBeTable) {
                 addConnector(name, rows);
             }
         });

@@ -133,7 +133,11 @@ public final class DesiredFiles {
                         id,
                         entry);
             case SCHEMAS -> put(resources.subjects(), id.name(), SubjectEntries.read(entry, file), id, entry);
-            case CONNECTORS -> put(resources.connectors(), id.name(), ConnectorEntries.read(entry), id, entry);
+            case CONNECTORS -> {
+                Resources.ConnectorSpec connector = ConnectorEntries.read(entry);
+                put(resources.connectors(), id.name(), connector, ResourceId.ofConnector(id.name(), connector), entry);
+            }
+            case TABLES -> put(resources.connectors(), id.connector(), ConnectorEntries.readTable(entry), id, entry);
             case QUOTAS -> {
                 ClientQuotaEntity entity = QuotaEntries.readEntity(entry);
                 put(resources.quotas(), entity, QuotaEntries.readLimits(entry, entity), ResourceId.of(entity), entry);
@@ -152,7 +156,8 @@ public final class DesiredFiles {
     private <K, V> void put(Map<K, V> all, K key, V value, ResourceId id, YamlValue entry) {
         V first = all.putIfAbsent(key, value);
         if (first != null && !first.equals(value)) {
-            throw entry.error(id + ": " + places.of(id).orElseThrow() + " describes it differently. Keep one of them.");
+            throw entry.error(id + ": " + places.of(id).orElse("Another section")
+                    + " describes it differently. Keep one of them.");
         }
         places.add(id, "", entry.place());
         if (id.section() == Section.TOPICS || id.section() == Section.QUEUES || id.section() == Section.CONNECTORS) {

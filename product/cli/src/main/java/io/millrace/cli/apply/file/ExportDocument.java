@@ -43,8 +43,9 @@ public final class ExportDocument {
                 case QUOTAS -> QuotaEntries.write(all.quotasIn(section));
                 case LIMITS -> LimitEntries.write(TeamLimits.all(all.quotas()));
                 case SCHEMAS -> SubjectEntries.write(all.subjects());
-                case CONNECTORS ->
-                    ConnectorEntries.write(all.connectors(), state.traits().workers());
+                case CONNECTORS, TABLES ->
+                    ConnectorEntries.write(
+                            section, all.connectors(), state.traits().workers());
             };
             if (!entries.equals(Map.of()) && !entries.equals(List.of())) {
                 document.put(section.field(), entries);

@@ -1,6 +1,7 @@
 package io.millrace.cli.apply.plan;
 
 import io.millrace.api.connector.SecretText;
+import io.millrace.api.connector.SubmittedTable;
 import io.millrace.cli.apply.plan.Resources.ConnectorSpec;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,23 +15,29 @@ import org.apache.kafka.common.config.types.Password;
 /** Plans the changes of connectors. Workers show a secret as {@code [hidden]}, and keep it if a change has that text in its place. */
 record ConnectorPlanner(PlanDraft draft) {
     void plan() {
-        draft.wanted.connectors().forEach((name, wanted) -> plan(new ResourceId(Section.CONNECTORS, name), wanted));
-        for (String name : draft.surplus(Section.CONNECTORS, Resources::connectors)) {
-            var id = new ResourceId(Section.CONNECTORS, name);
+        draft.wanted.connectors().forEach((name, wanted) -> plan(ResourceId.ofConnector(name, wanted), wanted));
+        for (ResourceId id : draft.surplusConnectors()) {
             String workers = requireWorkers(
                     id,
-                    Objects.requireNonNull(draft.present.connectors().get(name)).workers());
+                    Objects.requireNonNull(draft.present.connectors().get(id.connector()))
+                            .workers());
             draft.add(
                     Change.Action.DELETE,
                     id,
                     "",
-                    "its configuration and passwords",
+                    id.section() == Section.TABLES
+                            ? "its writer and its entry in the catalogue"
+                            : "its configuration and passwords",
                     new ChangeRequest.DeleteConnector(workers));
         }
     }
 
     private void plan(ResourceId id, ConnectorSpec wanted) {
-        ConnectorSpec present = draft.present.connectors().get(id.name());
+        ConnectorSpec present = draft.present.connectors().get(id.connector());
+        if (present != null && id.section() == Section.TABLES && !SubmittedTable.isTable(present.config())) {
+            draft.problem(id, "The connector " + id.connector() + " exists, and is no table. Choose another name.");
+            return;
+        }
         if (present != null && wanted.workers().isPresent() && !wanted.workers().equals(present.workers())) {
             draft.problem(
                     id,
@@ -40,7 +47,7 @@ record ConnectorPlanner(PlanDraft draft) {
         }
         Map<String, String> shown = present == null ? Map.of() : present.config();
         Map<String, String> comparable = new TreeMap<>(wanted.config());
-        String whyUncompared = draft.cluster.connectors().uncompared().get(id.name());
+        String whyUncompared = draft.cluster.connectors().uncompared().get(id.connector());
         List<String> uncompared = new ArrayList<>();
         new TreeMap<>(wanted.config()).forEach((key, value) -> {
             String old = shown.getOrDefault(key, "");
@@ -67,7 +74,7 @@ record ConnectorPlanner(PlanDraft draft) {
                     new ChangeRequest.PutConnector(workers, wanted.config()));
             return;
         }
-        String problem = draft.cluster.connectors().problems().get(id.name());
+        String problem = draft.cluster.connectors().problems().get(id.connector());
         if (problem != null) {
             draft.warn(id, "It matches the file, but does not work " + problem);
         }

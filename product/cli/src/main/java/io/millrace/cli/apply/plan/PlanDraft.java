@@ -44,6 +44,15 @@ final class PlanDraft {
                 .toList();
     }
 
+    /** As {@link #surplus}, for connectors and tables. */
+    List<ResourceId> surplusConnectors() {
+        return present.connectors().entrySet().stream()
+                .filter(connector -> !wanted.connectors().containsKey(connector.getKey()))
+                .map(connector -> ResourceId.ofConnector(connector.getKey(), connector.getValue()))
+                .filter(id -> prunes(id.section(), id.name()))
+                .toList();
+    }
+
     void add(Change.Action action, ResourceId id, String details, String removal, ChangeRequest request) {
         if (action == Change.Action.CREATE || request instanceof ChangeRequest.AddMember) {
             refusal(id, request).ifPresent(text -> problem(id, text));

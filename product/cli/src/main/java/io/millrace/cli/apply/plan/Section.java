@@ -10,7 +10,9 @@ public enum Section {
     QUOTAS("quotas", "quota"),
     LIMITS("limits", "limits of"),
     SCHEMAS("schemas", "subject"),
-    CONNECTORS("connectors", "connector");
+    CONNECTORS("connectors", "connector"),
+    /** The connectors of submitted tables, by the names of the tables. */
+    TABLES("tables", "table");
 
     private final String field;
     private final String noun;

@@ -55,7 +55,7 @@ record TopicsPlanner(PlanDraft draft) {
     private Map<String, Predicate<String>> topicsByConnector() {
         Map<String, Predicate<String>> topics =
                 new TreeMap<>(draft.cluster.connectors().topics());
-        draft.surplus(Section.CONNECTORS, Resources::connectors).forEach(topics::remove);
+        draft.surplusConnectors().forEach(id -> topics.remove(id.connector()));
         draft.wanted.connectors().forEach((connector, spec) -> topics.merge(connector, spec.topics(), Predicate::or));
         return topics;
     }

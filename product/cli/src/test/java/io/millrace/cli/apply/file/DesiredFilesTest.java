@@ -3,6 +3,7 @@ package io.millrace.cli.apply.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.api.connector.SubmittedTable;
 import io.millrace.cli.apply.plan.Resources;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +36,22 @@ class DesiredFilesTest {
     }
 
     @Test
+    void tableHasAFieldForEachKeyOfItsConnector() {
+        String fields = FileShape.TABLE.fields().stream()
+                .filter(field -> !field.equals("sql"))
+                .map(field -> field + ": /x, ")
+                .collect(Collectors.joining());
+
+        assertThat(Objects.requireNonNull(parse("tables: {a: {" + fields + "}}")
+                                .connectors()
+                                .get("table-a"))
+                        .config())
+                .containsKeys(SubmittedTable.chosenKeys().stream()
+                        .filter(key -> !key.equals("sql"))
+                        .toArray(String[]::new));
+    }
+
+    @Test
     void readsAnchorsMergeKeysAndJson() {
         assertThat(parse("topics:\n  a: &x {partitions: 2, config: {retention.ms: 7d}}\n  b: {partitions: 3, <<: *x}"))
                 .isEqualTo(parse("""
@@ -48,6 +67,9 @@ class DesiredFilesTest {
             topics:/  a:/    partitons: 3                        | :3: Unknown field 'partitons'. Did you mean partitions?
             topics:/  a:/    x-b: 1                              | :3: Unknown field 'x-b'
             topics:/  a:/  a:                                    | :3: 'a' is also at f.yaml:2
+            tables:/  a: {retention: 1d}                         | :2: The field 'location' is missing
+            tables:/  a: {location: lake}                        | :2: Invalid value 'lake' for location
+            tables:/  a: {location: 's3:x', partitionby: day}    | :2: Unknown field 'partitionby'. Did you mean partitionBy?
             topics:/  - a                                        | :1: topics must be a mapping
             topics:/  a b:                                       | :2: The topic's name is invalid
             topics:/  __consumer_offsets:                        | :2: __consumer_offsets is an internal topic

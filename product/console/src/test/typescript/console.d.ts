@@ -34,7 +34,7 @@ interface Problem {
 interface Lag { lag: number; behindMs: number; uncommitted: number; incomplete: boolean }
 interface FlowLoad extends Lag { recordsPerSecond: number; bytesPerSecond: number }
 interface FlowNode {
-  id: string; kind: 'PRODUCER' | 'TOPIC' | 'QUERY' | 'CONNECTOR' | 'GROUP'; name: string; detail: string; state: string; failing: boolean; load: FlowLoad;
+  id: string; kind: 'PRODUCER' | 'TOPIC' | 'QUERY' | 'ICEBERG' | 'CONNECTOR' | 'GROUP'; name: string; detail: string; state: string; failing: boolean; load: FlowLoad;
 }
 interface FlowBox { node: FlowNode; count: number; chosen: boolean; undrawn: number }
 interface FlowEdge { from: string; to: string; action: 'WRITES' | 'READS' | 'DEAD_LETTERS'; load: FlowLoad }
@@ -112,6 +112,11 @@ interface Reads {
   };
   flow: { boxes: FlowBox[]; edges: FlowEdge[]; omitted: number; truncated: boolean; missingBrokers: number[] };
   connectors: Rows<ConnectorRow> & { activeWorkers: string[] };
+  tables: Rows<{
+    name: string; topic: string; owner: string; group: string; location: string;
+    totals: { rows: number; files: number; bytes: number; deadLetters: number; committedMs: number };
+    health: { state: string; lag: number; lagMs: number; problem: string };
+  }>;
   'connector-classes': { names: string[] };
   cluster: { brokers: Broker[]; directories: Disk[]; racks: RackTraffic[] };
   moves: Based & {

@@ -23,6 +23,7 @@ import io.millrace.console.records.RecordsPage;
 import io.millrace.console.schemas.SchemaEdits;
 import io.millrace.console.schemas.SchemasPage;
 import io.millrace.console.topics.DeletedTopicsPage;
+import io.millrace.console.topics.TablesPage;
 import io.millrace.console.topics.TopicEdits;
 import io.millrace.console.topics.TopicsPage;
 import io.millrace.console.view.ConsoleException;
@@ -67,6 +68,7 @@ final class ConsoleRoutes {
         get("moves", (view, _) -> new MovesPage(view).list());
         get("topics", (view, request) -> new TopicsPage(view).list(request));
         get("deleted-topics", (view, request) -> new DeletedTopicsPage(view).list(request));
+        get("tables", (view, request) -> new TablesPage(view).list(request));
         get("topic-names", (view, request) -> new TopicsPage(view).names(request));
         get("topic", (view, request) -> new TopicsPage(view).describe(request));
         get("topic-config", (view, request) -> new TopicsPage(view).configuration(request));

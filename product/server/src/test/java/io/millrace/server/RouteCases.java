@@ -133,7 +133,7 @@ final class RouteCases {
         withoutBody(Port.CONSOLE, "POST .*", "POST /", JSON);
         withoutBody(Port.CONSOLE, "* /api/.*", "GET /api/session?" + "a=b&".repeat(7_000), "");
         for (String page : words("""
-                connectors connector-classes flow deleted-topics
+                connectors connector-classes flow deleted-topics tables
                 login-options session overview cluster broker-config moves topics topic-names topic topic-config writers clients changes subjects
                 topic-subjects subject schema groups group group-config users acls quotas teams throttled""")) {
             withoutBody(

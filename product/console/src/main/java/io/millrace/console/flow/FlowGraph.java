@@ -5,6 +5,7 @@ import io.millrace.api.connector.ConnectorReport.Connector;
 import io.millrace.api.connector.SubmittedQuery;
 import io.millrace.api.report.ActivityRows.TopicRow;
 import io.millrace.api.report.ActivityRows.WriterRow;
+import io.millrace.api.table.TableSummary;
 import io.millrace.console.flow.FlowEdge.Action;
 import io.millrace.console.flow.FlowNode.Kind;
 import io.millrace.console.view.ConsoleView.Group;
@@ -19,7 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Connects topics with their writers and readers. Add groups first, then connectors and topics, and then the edges. An edge whose topic was not
+ * Connects topics with their writers and readers. Add groups first, then connectors, tables and topics, and then the edges. An edge whose topic was not
  * added is dropped.
  */
 final class FlowGraph {
@@ -60,6 +61,24 @@ final class FlowGraph {
         connectorIds.put(connector.name(), id);
     }
 
+    /** A table takes the place of its group and of its connector, whose problem it shows unless it has its own. */
+    void addTable(TableSummary table) {
+        String id = FlowNode.groupId(table.group());
+        FlowNode writer = nodes.get(id);
+        boolean hasProblem = !table.health().problem().isEmpty();
+        String state = !hasProblem && writer != null && writer.failing()
+                ? writer.state()
+                : table.health().state();
+        add(new FlowNode(
+                id,
+                Kind.ICEBERG,
+                table.name(),
+                "",
+                state,
+                hasProblem || (writer != null && writer.failing()),
+                FlowLoad.NONE));
+    }
+
     void addTopic(TopicRow topic) {
         var load = FlowLoad.ofRate(topic.recordsInPerSecond(), topic.bytesInPerSecond());
         add(new FlowNode(FlowNode.topicId(topic.topic()), Kind.TOPIC, topic.topic(), "", "", false, load));
@@ -74,12 +93,16 @@ final class FlowGraph {
 
     /** Connects a sink to the topics of its configuration in which it has no offsets, as when it has failed from the start. */
     void addSubscriptions(Connector sink) {
-        String id = FlowNode.groupId(sink.consumerGroup());
         for (String topic : sink.config().getOrDefault("topics", "").strip().split("\\s*,\\s*", -1)) {
-            var edge = new FlowEdge(FlowNode.topicId(topic), id, Action.READS, FlowLoad.NONE);
-            if (nodes.containsKey(edge.from()) && !edges.containsKey(edge.key())) {
-                addReader(sink.consumerGroup(), topic, UNKNOWN_LAG);
-            }
+            addSubscription(sink.consumerGroup(), topic);
+        }
+    }
+
+    /** Connects a reader to its topic, unless its offsets have done that. */
+    void addSubscription(String group, String topic) {
+        var edge = new FlowEdge(FlowNode.topicId(topic), FlowNode.groupId(group), Action.READS, FlowLoad.NONE);
+        if (nodes.containsKey(edge.from()) && !edges.containsKey(edge.key())) {
+            addReader(group, topic, UNKNOWN_LAG);
         }
     }
 
@@ -109,7 +132,7 @@ final class FlowGraph {
                 ? nodes.get(FlowNode.groupId(client.substring(SubmittedQuery.CLIENT_ID_PREFIX.length())))
                 : null;
         if (query != null) {
-            return query.asQuery();
+            return query.kind() == Kind.ICEBERG ? query : query.asQuery();
         }
         String name = INSTANCE.matcher(client).replaceFirst("");
         String user = writer.principal().replaceFirst("^User:(ANONYMOUS$)?", "");

@@ -5,14 +5,15 @@ package io.millrace.console.flow;
  *
  * @param id stays the same between requests. Everything that reads as a group has the id of that group
  * @param detail the type of a group or connector, or the user of a producer; may be empty
- * @param state of a group or connector; may be empty
- * @param failing whether it is a connector with a problem
+ * @param state of a group, connector or table; may be empty
+ * @param failing whether it is a connector or a table with a problem
  */
 record FlowNode(String id, Kind kind, String name, String detail, String state, boolean failing, FlowLoad load) {
     enum Kind {
         PRODUCER,
         TOPIC,
         QUERY,
+        ICEBERG,
         CONNECTOR,
         GROUP
     }

@@ -4,6 +4,8 @@ import io.millrace.api.connector.ConnectorList;
 import io.millrace.api.report.ActivityQuery.Subject;
 import io.millrace.api.report.ActivityRows.TopicRow;
 import io.millrace.api.report.ActivityRows.WriterRow;
+import io.millrace.api.table.TableSummary;
+import io.millrace.console.topics.TablesPage;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.ConsoleView.Group;
@@ -34,6 +36,8 @@ public record FlowPage(ConsoleView view) {
         List<ConnectorList.Row> connectors =
                 view.allowsOnCluster(AclOperation.DESCRIBE) ? view.facts().connectors() : List.of();
         connectors.forEach(graph::addConnector);
+        List<TableSummary> tables = new TablesPage(view).entries();
+        tables.forEach(graph::addTable);
         var topics = view.report(Subject.TOPICS, "", TopicRow.class);
         Map<String, TopicRow> rates = topics.rows().stream().collect(Collectors.toMap(TopicRow::topic, row -> row));
         view.topics().stream()
@@ -42,6 +46,7 @@ public record FlowPage(ConsoleView view) {
                 .forEach(name -> graph.addTopic(rates.getOrDefault(name, new TopicRow(name, 0, 0, 0, 0))));
         addReaders(graph, groups);
         connectors.forEach(row -> graph.addSubscriptions(row.connector()));
+        tables.forEach(table -> graph.addSubscription(table.group(), table.topic()));
         var writers = view.report(Subject.WRITERS, "", WriterRow.class);
         long sinceMs = System.currentTimeMillis() - WRITER_IDLE_MS_MAX;
         writers.rows().stream().filter(row -> row.lastWriteMs() >= sinceMs).forEach(graph::addWriter);

@@ -8,6 +8,7 @@ import { find } from './find.js';
 import { flow } from './flow.js';
 import { reason } from './format.js';
 import { groups, group } from './groups.js';
+import { tables } from './iceberg.js';
 import { icon } from './icons.js';
 import { endSignOn, loginPage, logOut } from './login.js';
 import { messages } from './messages.js';
@@ -21,12 +22,13 @@ import { topics } from './topics.js';
 
 const pages = new Map(Object.entries({
   overview, topics, topic, messages, schemas, subject, schema, groups, group, cluster, broker, clients, changes, access,
-  connectors, flow, find,
+  connectors, flow, find, tables,
 }));
 /** The conditions of the pages that not every user can open. @type {Record<string, () => boolean>} */
 const OFFERED = {
   messages: () => mayOnSomeTopic('READ') || mayOnSomeTopic('WRITE'),
   find: () => mayOnSomeTopic('READ'),
+  tables: () => mayOnSomeTopic('READ') || mayOnCluster('DESCRIBE_CONFIGS'),
   cluster: () => mayOnCluster('DESCRIBE'),
   connectors: () => mayOnCluster('DESCRIBE'),
   clients: () => mayOnCluster('DESCRIBE'),

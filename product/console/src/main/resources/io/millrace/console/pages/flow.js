@@ -17,6 +17,7 @@ const KINDS = {
   PRODUCER: { one: 'Producer', many: 'producers', icon: 'producer' },
   TOPIC: { one: 'Topic', many: 'topics', icon: 'topics' },
   QUERY: { one: 'Query', many: 'queries', icon: 'query' },
+  ICEBERG: { one: 'Table', many: 'tables', icon: 'tables' },
   CONNECTOR: { one: 'Connector', many: 'connectors', icon: 'connectors' },
   GROUP: { one: 'Group', many: 'groups', icon: 'groups' },
 };
@@ -48,6 +49,7 @@ const label = ({ node, count }) => count > 1 ? `${number(count)} ${node.name ? `
 /** @param {FlowBox} box */
 function pageOf({ node, count }) {
   if (count > 1) return flowAddress(node.id);
+  if (node.kind === 'ICEBERG') return `#/tables?${new URLSearchParams({ search: node.name })}`;
   if (node.kind === 'PRODUCER' || node.kind === 'CONNECTOR') {
     return mayOnCluster('DESCRIBE') && `#/${node.kind === 'PRODUCER' ? 'clients' : 'connectors'}?${new URLSearchParams({ search: node.name })}`;
   }
@@ -75,7 +77,7 @@ function measure({ load }, reads) {
 function boxElement(box, edges) {
   const { node, count, chosen, undrawn } = box, kind = KINDS[node.kind];
   const reads = node.kind !== 'TOPIC' && (node.load.lag > 0 || edges.some(edge => edge.to === node.id));
-  const isUsual = ['', 'Stable', 'running'].includes(node.state);
+  const isUsual = ['', 'Stable', 'running', 'current'].includes(node.state);
   const single = node.kind === 'PRODUCER' ? [kind.one, node.detail].filter(Boolean).join(' · ') : TYPES[node.detail] ?? kind.one;
   const [type, title] = count > 1 && node.name ? [`${number(count)} ${kind.many}`, `${node.name}*`] : [single, label(box)];
   return h('a', {

@@ -11,6 +11,7 @@ const PATHS = {
   schemas: 'M7.5 3C4 3 7 10 3 10c4 0 1 7 4.5 7M12.5 3C16 3 13 10 17 10c-4 0-1 7-4.5 7',
   groups: 'M8 3.5a3 3 0 1 0 .01 0M2.5 17c0-6 11-6 11 0M14 4a2.8 2.8 0 0 1 0 5.2M15.5 13c1.4.7 2 2 2 4',
   connectors: 'M7 2.5V6M13 2.5V6M4.5 6h11v3a5.5 5 0 0 1-11 0zM10 14v4',
+  tables: 'M3 4h14v12H3zM3 8h14M3 12h14M8 4v12',
   cluster: 'M3 3.5h14V9H3zM3 11.5h14V17H3zM6 6.2h1M6 14.2h1',
   clients: 'M3 4h14v9.5H3zM7 17h6M10 13.5V17',
   changes: 'M10 2.5a7.5 7.5 0 1 0 .01 0M10 6v4.5l3 1.5',

@@ -160,6 +160,49 @@ class ConsoleIT {
     }
 
     @Test
+    void showsATableAndItsFailureOnItsPageAndOnTheMap(@TempDir Path files) throws IOException {
+        String topic = new JavaClients(broker.bootstrap()).createTopic("lake", 1);
+        String[] produce = {
+            "produce",
+            topic,
+            "--file",
+            Files.writeString(files.resolve("in"), "{\"n\":1}\n").toString()
+        };
+        String[] create = {
+            "table",
+            "create",
+            "sales",
+            "--topic",
+            topic,
+            "--once",
+            "--location",
+            files.resolve("table").toString()
+        };
+        try {
+            browser.open(address);
+            browser.press("Tables");
+            browser.awaitText("There are no tables");
+            broker.millrace(produce).assertSucceeded();
+            broker.millrace(create).assertSucceeded();
+            browser.awaitText("current");
+            browser.press("sales");
+            browser.awaitText("is read by");
+            assertThat(browser.evaluate("document.querySelector('.box.iceberg:not(.failing)').innerText")
+                            .asText())
+                    .contains("sales", "no lag");
+
+            delete(topic);
+            assertThat(broker.millrace(create).err()).contains("does not exist");
+            browser.press("Open table");
+            browser.awaitText("sales: The topic '" + topic + "' does not exist");
+            browser.press("sales");
+            browser.click(".box.iceberg.failing");
+        } finally {
+            broker.millrace("table", "delete", "sales");
+        }
+    }
+
+    @Test
     void showsProducedRecordAsText() {
         String topic = new JavaClients(broker.bootstrap()).createTopic("messages", 1);
         try {

@@ -4,6 +4,11 @@
 # Ends a script in tests/check/scripts as skipped. Takes the reason.
 skip() { echo "$1"; exit 77; }
 
+# Prints so many ports of 127.0.0.1 that are free now.
+free_ports() {
+  python3 -c 'import socket, sys; all = [socket.create_server(("127.0.0.1", 0)) for _ in range(int(sys.argv[1]))]; print(*(s.getsockname()[1] for s in all))' "$1"
+}
+
 add_tools_to_path() {
   local tools=$PWD/target/tools
   PATH=$tools/node/bin:$PATH:$tools/helm/bin:$tools/s3/bin:$tools/actionlint/bin:$tools/kubernetes/bin

@@ -29,8 +29,12 @@ def check_filters(table, rows):
             assert places(found) == places(expected), f"{table.name()}: {condition}"
 
 
+def connect(uri, user, password):
+    return load_catalog("lake", uri=uri, auth={"type": "basic", "basic": {"username": user, "password": password}})
+
+
 def main(uri, user, password, *names):
-    catalog = load_catalog("lake", uri=uri, auth={"type": "basic", "basic": {"username": user, "password": password}})
+    catalog = connect(uri, user, password)
     assert catalog.list_namespaces() == [("millrace",)]
     assert set(names) <= {name for _, name in catalog.list_tables("millrace")}
     for name in names:
@@ -42,4 +46,5 @@ def main(uri, user, password, *names):
             print(json.dumps(shown, separators=(",", ":"), default=lambda value: value.hex() if isinstance(value, bytes) else str(value)))
 
 
-main(*sys.argv[1:])
+if __name__ == "__main__":
+    main(*sys.argv[1:])

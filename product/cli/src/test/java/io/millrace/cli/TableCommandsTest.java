@@ -2,12 +2,17 @@ package io.millrace.cli;
 
 import static io.millrace.cli.InProcessCommands.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.api.table.TableCommit;
+import io.millrace.api.table.TableList;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.client.ClusterAdmin;
+import io.millrace.metadata.state.StoredTable;
 import io.millrace.server.BrokerServer;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -20,6 +25,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +61,7 @@ class TableCommandsTest {
     private static BrokerServer broker;
     private static InProcessCommands root;
     private static InProcessCommands ann;
+    private static InProcessCommands bob;
     private static String catalog;
 
     @BeforeAll
@@ -68,23 +75,28 @@ class TableCommandsTest {
                         "super.users", "User:ANONYMOUS;User:root"));
         root = new InProcessCommands("--timeout 60 --bootstrap " + InProcessCommands.address(broker, "PLAINTEXT"));
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", InProcessCommands.address(broker, "PLAINTEXT")))) {
-            for (String user : List.of("root", "ann")) {
+            for (String user : List.of("root", "ann", "bob")) {
                 var credential = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
                 admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(user, credential, "secret")))
                         .all()
                         .get();
             }
         }
-        ann = new InProcessCommands("--timeout 60 --client-config "
-                + Files.writeString(files.resolve("ann.properties"), """
+        ann = login("ann");
+        bob = login("bob");
+        catalog = "http://127.0.0.1:"
+                + broker.consoleAddress().join().orElseThrow().getPort() + "/v1/iceberg";
+    }
+
+    private static InProcessCommands login(String user) throws IOException {
+        return new InProcessCommands("--timeout 60 --client-config "
+                + Files.writeString(files.resolve(user + ".properties"), """
                 bootstrap.servers=%s
                 security.protocol=SASL_PLAINTEXT
                 sasl.mechanism=SCRAM-SHA-256
-                sasl.jaas.config=%s required username="ann" password="secret";
+                sasl.jaas.config=%s required username="%s" password="secret";
                 """.formatted(
-                        InProcessCommands.address(broker, "SASL_PLAINTEXT"), ScramLoginModule.class.getName())));
-        catalog = "http://127.0.0.1:"
-                + broker.consoleAddress().join().orElseThrow().getPort() + "/v1/iceberg";
+                        InProcessCommands.address(broker, "SASL_PLAINTEXT"), ScramLoginModule.class.getName(), user)));
     }
 
     @AfterAll
@@ -132,9 +144,63 @@ class TableCommandsTest {
         root.run(create(topic) + " --once");
     }
 
+    /** Returns the output of a script. */
+    private static String python(String script, List<String> arguments) throws Exception {
+        assumeTrue(Files.exists(PYTHON) || "1".equals(System.getenv("CHECK_STRICT")), "pyiceberg is not installed");
+        Path log = Files.createTempFile(files, "python", ".log");
+        var command = new ProcessBuilder(PYTHON.toString(), "-B", "src/test/resources/" + script);
+        command.command().addAll(arguments);
+        Process python = command.redirectError(log.toFile()).start();
+        String output = Utils.utf8(python.getInputStream().readAllBytes());
+        assertThat(python.waitFor()).as(Files.readString(log)).isZero();
+        return output;
+    }
+
+    @Test
+    void generatedSchemasAndUntidyJsonGiveTheRowsOfAConsumer(@TempDir Path cases) throws Exception {
+        long seed = Long.getLong("seed", 1);
+        int count = Integer.getInteger("tables.schemas", 1);
+        System.out.println("Seed " + seed);
+        python("generate_tables.py", List.of(cases.toString(), Long.toString(seed), Integer.toString(count)));
+        List<String> arguments = new ArrayList<>(List.of(catalog, "root", "secret", count == 1 ? "10" : "40"));
+        for (int number = 0; number < count; number++) {
+            for (String format : List.of("avro", "protobuf", "json", "untidy")) {
+                Path directory = cases.resolve(format + '_' + number);
+                writeInRuns(directory, format);
+                arguments.add(directory.toString());
+            }
+        }
+        assertThat(python("compare_tables.py", arguments)).hasLineCount(4 * count);
+    }
+
+    /** The second run merges two files, and the third leaves its own, so that filters meet the bounds of both kinds. */
+    private static void writeInRuns(Path directory, String format) throws IOException {
+        String topic = String.valueOf(directory.getFileName());
+        root.run("topic create " + topic + " dlq." + topic + "-table --partitions 2");
+        for (int run = 0; run < 3; run++) {
+            Path schema = directory.resolve(run + ".schema");
+            if (Files.exists(schema)) {
+                root.run("schema register " + topic + "-value " + schema + " --type " + format);
+            }
+            List<String> values = Files.readAllLines(directory.resolve(run + ".jsonl"));
+            List<String> lines = new ArrayList<>();
+            for (String value : values) {
+                lines.add(run + "-" + lines.size() + '=' + value);
+            }
+            root.run("produce " + topic + " --key-separator = --file " + Files.write(directory.resolve("keyed"), lines)
+                    + (Files.exists(schema) ? " --schema " + topic + "-value" : ""));
+            root.run(create(topic) + " --once" + (run == 2 ? " --no-maintenance" : ""));
+        }
+        for (var output :
+                Map.of("records", topic, "letters", "dlq." + topic + "-table").entrySet()) {
+            Files.writeString(
+                    directory.resolve(output.getKey()),
+                    root.run("consume " + output.getValue() + " --until-end --decode --json"));
+        }
+    }
+
     @Test
     void pyicebergReadsAllFormatsThroughTheCatalogue() throws Exception {
-        assumeTrue(Files.exists(PYTHON) || "1".equals(System.getenv("CHECK_STRICT")), "pyiceberg is not installed");
         root.run("topic create plain avro proto described");
         produce("plain --key k --header h=1 --header h=2", "{'n':3,'user-agent':'curl','o':{'tags':['a']}}");
         root.run(create("plain") + " --once");
@@ -169,22 +235,8 @@ class TableCommandsTest {
                 "{'type':'object','properties':{'id':{'type':'integer'},'day':{'type':'string','format':'date'}}}",
                 "{'id':1,'day':'2026-01-31','more':0.5}");
 
-        var python = new ProcessBuilder(
-                        PYTHON.toString(),
-                        "src/test/resources/read_tables.py",
-                        catalog,
-                        "root",
-                        "secret",
-                        "plain",
-                        "avro",
-                        "proto",
-                        "described")
-                .redirectError(files.resolve("python.log").toFile())
-                .start();
-        String rows = Utils.utf8(python.getInputStream().readAllBytes());
-        assertThat(python.waitFor())
-                .as(Files.readString(files.resolve("python.log")))
-                .isZero();
+        String rows =
+                python("read_tables.py", List.of(catalog, "root", "secret", "plain", "avro", "proto", "described"));
         assertThat(rows.replace('"', '\'')).isEqualTo("""
                 {'n':3.0,'user_agent':'curl','o':{'tags':['a'],'ok':null},'kafka_key':'k','kafka_headers':[{'name':'h','value':'1'},{'name':'h','value':'2'}]}
                 {'n':12.5,'o':{'tags':null,'ok':true}}
@@ -309,7 +361,7 @@ class TableCommandsTest {
 
     @Test
     @ResourceLock("the host of queries")
-    void workerRunsASubmittedTableWhichExportShows() throws Exception {
+    void workerRunsTheTablesOfSubmitAndOfApply() throws Exception {
         root.run("topic create sales");
         Files.createDirectory(files.resolve("plugins"));
         produce("sales", "{'id':1}");
@@ -331,12 +383,32 @@ class TableCommandsTest {
             assertThat(root.run(submit)).contains("Submitted the table sales as connector 'table-sales'");
             produce("sales", "{'id':2,'price':1.5}");
             eventually(() -> assertThat(root.run("table status --json")).containsPattern("\"sales\".*\"rows\":2"));
-            assertThat(root.run("export"))
+            root.run("acl add --user ann --topic sales --role owner");
+            root.run("acl add --user ann --group sales-table --read");
+            assertThat(ann.run(ExitCode.FAILED, "table delete sales")).contains("a worker would create it again");
+            assertThat(status("sales").path("rows").asLong()).isEqualTo(2);
+
+            String exported = root.run("export").replaceAll("(?s).*\n(tables:\n(  [^\n]*\n)+).*", "$1");
+            assertThat(exported)
+                    .startsWith("tables:\n  sales:\n")
                     .contains(
-                            "TableConnector",
-                            "id=long,price=decimal(9,2)",
-                            files.resolve("sales").toString());
-            root.run("table delete sales");
+                            "id=long,price=decimal(9,2)", files.resolve("sales").toString());
+            root.run("apply --dry-run " + Files.writeString(files.resolve("exported.yaml"), exported));
+            Path wanted = file(
+                    "prefixes: [sales]",
+                    "tables:",
+                    "  sales.copy:",
+                    "    topic: sales",
+                    "    noMaintenance: true",
+                    "    location: " + files.resolve("copy"));
+            assertThat(root.run(ExitCode.FAILED, "apply --prune " + wanted)).contains("--allow-removal=tables");
+            assertThat(root.run("apply --prune --allow-removal=tables " + wanted))
+                    .contains("create table sales.copy", "delete table sales");
+            eventually(() -> assertThat(root.run("table status --json")).containsPattern("\"sales.copy\".*\"rows\":2"));
+            root.run(ExitCode.NOT_FOUND, "table status sales");
+            eventually(() -> assertThat(root.run("connector list")).doesNotContain("table-sales "));
+            root.run("apply --prune --dry-run " + wanted);
+            root.run("table delete sales.copy");
             eventually(() -> assertThat(root.run("connector list")).doesNotContain("table-sales"));
         } finally {
             worker.interrupt();
@@ -362,6 +434,62 @@ class TableCommandsTest {
         assertThat(root.run(ExitCode.FAILED, create("users") + " --once")).contains("--history");
         assertThat(files.resolve("users")).doesNotExist();
         assertThat(root.run(create("users") + " --once --history")).contains("0 row(s)");
+    }
+
+    @Test
+    void onlyItsOwnerOrAUserWithAlterOnTheTopicChangesATable() throws IOException {
+        root.run("topic create shared");
+        produce("shared", "{'n':1}");
+        for (String user : List.of("ann", "bob")) {
+            root.run("acl add --user " + user + " --topic shared --group shared* --read");
+        }
+        ann.run(create("shared") + " --once");
+        String before = status("shared").toString();
+        for (String command :
+                List.of("table delete shared", create("shared") + " --once", create("shared") + " --check")) {
+            assertThat(bob.run(ExitCode.FAILED, command)).contains("belongs to User:ann", "ALTER on the topic shared");
+        }
+        try (Admin admin = new ClusterAdmin(
+                Utils.propsToMap(Utils.loadProps(files.resolve("bob.properties").toString())))) {
+            var operations = ClusterAdmin.operations(admin);
+            StoredTable seen = TableList.find(operations, "shared").orElseThrow();
+            var claimed =
+                    new StoredTable("next", seen.id(), "shared", "User:bob", seen.place(), "", "", seen.totals(), "");
+            assertThatThrownBy(() -> operations.call(TableCommit.TYPE, new TableCommit("shared", claimed)))
+                    .hasMessageContaining("belongs to User:ann");
+        }
+        assertThat(status("shared").toString()).isEqualTo(before).contains("\"owner\":\"User:ann\"");
+        bob.run(create("shared.bob") + " --topic shared --once");
+        assertThat(root.run("export")).contains("tables that are not submitted", "shared.bob");
+
+        root.run("table create shared --once");
+        assertThat(ann.run("table delete shared")).contains("Deleted the table", "The group shared-table stays");
+        bob.run(create("shared") + " --once");
+        root.run("acl add --user ann --topic shared --alter");
+        eventually(() -> ann.run("table delete shared"));
+    }
+
+    @Test
+    void leavesTheGroupOfAnApplicationAlone() throws Exception {
+        root.run("topic create booking --partitions 1");
+        produce("booking", "{'n':1}", "{'n':2}");
+        root.run("consume booking --group booking-table --from beginning --count 1");
+        assertThat(root.run(ExitCode.FAILED, create("booking") + " --once"))
+                .contains("would overwrite the offsets of the group booking-table");
+        assertThat(files.resolve("booking")).doesNotExist();
+        assertThat(root.run("consume booking --group booking-table --count 1")).contains("{\"n\":2}");
+
+        root.run("group delete booking-table");
+        root.run(create("booking") + " --once");
+        root.run("table delete booking");
+        assertThat(root.run("group list")).doesNotContain("booking-table");
+
+        root.run(create("booking") + " --once");
+        produce("booking", "{'n':3}");
+        root.run("consume booking --group booking-table --count 1");
+        root.run(ExitCode.FAILED, create("booking") + " --once");
+        root.run("table delete booking");
+        assertThat(root.run("group list")).contains("booking-table");
     }
 
     @Test

@@ -243,6 +243,9 @@ class CommitFaultsTest {
                 writer.maintenance(-1, 0).sweep();
                 assertThat(table.fileNames()).hasSizeLessThan(35).contains("of-another-tool.parquet");
                 assertThat(table.entryOf("a").orElseThrow().totals().files()).isOne();
+                assertThat(Files.size(Path.of(
+                                URI.create(table.entryOf("a").orElseThrow().metadataLocation()))))
+                        .isLessThan(20_000);
             }
         }
         assertThat(table.select("a", "n")).hasSize(commits).doesNotHaveDuplicates();

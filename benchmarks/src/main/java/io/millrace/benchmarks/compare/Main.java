@@ -29,6 +29,7 @@ public final class Main {
             case "beside-kafka" -> new Comparison().run();
             case "continuous" -> new ContinuousFilter().run();
             case "sql" -> new SqlGrouping().run();
+            case "table" -> new TableLoading().run();
             case "find" -> new KeyFinding().run();
             case "commands" -> new CommandTimes().run();
             case "throughput" -> new Throughput().run();

@@ -7,9 +7,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NoSuchElementException;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -25,7 +23,6 @@ final class SqlGrouping {
     private final ResultTable results = new ResultTable(
             List.of(JQ, FILE, TOPIC), List.of(new ResultTable.Ratio(JQ, TOPIC), new ResultTable.Ratio(TOPIC, FILE)));
     private final Path file = Options.path("data").resolve("lines.jsonl");
-    private final Path output = Options.path("data").resolve("counts");
 
     ResultTable run() throws Exception {
         try (MeasuredCluster cluster = new MeasuredCluster(BrokerProgram.millrace(false), Options.number("port"), 1)) {
@@ -93,33 +90,17 @@ final class SqlGrouping {
 
     private void measure(String program, List<String> command, int lines, Set<String> expected)
             throws IOException, InterruptedException {
-        long start = System.nanoTime();
-        Process process = new ProcessBuilder(command)
-                .redirectOutput(output.toFile())
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        long peakBytes = 0;
-        while (!process.waitFor(20, TimeUnit.MILLISECONDS)) {
-            peakBytes = Math.max(peakBytes, peakBytes(process));
-        }
-        results.add(lines + " lines: seconds", program, (System.nanoTime() - start) / 1e9);
+        var timed = TimedCommand.run(command);
+        results.add(lines + " lines: seconds", program, timed.seconds());
         if (!program.equals(JQ)) {
-            results.add(lines + " lines: peak memory, MB", program, peakBytes / 1e6);
+            results.add(lines + " lines: peak memory, MB", program, timed.peakMb());
         }
-        Set<String> counts = Files.readAllLines(output).stream()
+        Set<String> counts = timed.lines().stream()
                 .filter(line -> line.contains("service-"))
                 .map(line -> line.strip().replaceAll(" +", " "))
                 .collect(Collectors.toSet());
-        if (process.exitValue() != 0 || !counts.equals(expected)) {
+        if (!counts.equals(expected)) {
             throw new IOException(program + " has counted " + counts + " instead of " + expected);
-        }
-    }
-
-    private static long peakBytes(Process process) {
-        try {
-            return ServerProcesses.procBytes(process.pid() + "/status", "VmHWM");
-        } catch (IOException | NoSuchElementException ended) {
-            return 0;
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.StandbyLink;
 import java.util.Optional;
@@ -59,10 +60,31 @@ public final class ReadOnly {
         return !InternalTopics.isReserved(topic) && link.selection().test(topic);
     }
 
-    /** Whether groups cannot commit offsets for a topic, because the new primary would not get them. Readers of a standby can. */
+    /** Whether groups cannot commit offsets for a topic, because the new primary would not get them. This also binds brokers. */
     public static boolean refusesOffsets(ClusterImage image, String topic) {
         return linkOfFormerPrimary(image).isPresent()
                 && StandbyMarks.of(image, topic).isReadOnly();
+    }
+
+    /**
+     * Returns the reason why clients cannot commit offsets or take jobs for a group in a topic. A standby refuses the groups of its primary, because
+     * their consumers would process records in both clusters. A former primary refuses all groups until it copies the topic.
+     */
+    public static Optional<String> group(ClusterImage image, String group, String topic) {
+        CopyMark mark = StandbyMarks.of(image, topic);
+        if (!mark.isReadOnly()) {
+            return Optional.empty();
+        }
+        return StandbyMarks.link(image)
+                .filter(link -> {
+                    PairRole role = StandbyMarks.role(image, link.primaryId());
+                    boolean isOfPrimary = image.state().has(StateParts.COPIED_GROUPS, group)
+                            || (!mark.isCopy() && role.epoch().number() > 0);
+                    return role.refusesClients() || (role.kind() == PairRole.Kind.STANDBY && isOfPrimary);
+                })
+                .map(link -> "This cluster is a standby, and copies the offsets of the group " + group
+                        + " from its primary. Run the same command with --bootstrap " + link.primaryAddress()
+                        + ", or read here with another group.");
     }
 
     private static Optional<StandbyLink> linkOfFormerPrimary(ClusterImage image) {

@@ -58,6 +58,13 @@ public final class StandbyMarks {
                 .orElse(CopyMark.NONE);
     }
 
+    /** Whether a topic other than the internal ones is no copy. */
+    public static boolean hasOwnTopics(ClusterImage image) {
+        return image.topics().values().stream()
+                .anyMatch(topic -> !InternalTopics.contains(topic)
+                        && !of(image, topic.name()).isCopy());
+    }
+
     /** See {@link CopyLimits}. */
     public static List<Long> cleanupLimits(ClusterImage image, String topic) {
         return image.state()

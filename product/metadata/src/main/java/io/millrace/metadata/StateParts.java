@@ -16,6 +16,7 @@ import io.millrace.metadata.standby.CopyLimits;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.CopyProgress;
 import io.millrace.metadata.standby.CopyRow;
+import io.millrace.metadata.standby.EarlierCompaction;
 import io.millrace.metadata.standby.FailoverCluster;
 import io.millrace.metadata.standby.InheritedKeys;
 import io.millrace.metadata.standby.PairRole;
@@ -147,8 +148,13 @@ public final class StateParts {
     public static final StatePart<String, CopyDelays> COPY_DELAYS =
             part(32, "copy delays", TOPIC, CopyDelays.class, IN_NO_COPY);
 
+    /** The last offsets that the primary has deleted before they were copied. */
     public static final StatePart<TopicPartition, CopyGap> COPY_GAPS =
             part(33, "copy gaps", PARTITION, CopyGap.class, IN_NO_COPY);
+
+    /** On a primary. Level 11 has no such part. */
+    public static final StatePart<String, EarlierCompaction> EARLIER_COMPACTIONS =
+            part(34, "earlier compactions", TOPIC, EarlierCompaction.class, IN_NO_COPY);
 
     /** The catalogue of Iceberg tables, by name. A copy of the cluster finds a table again through its files. */
     public static final StatePart<String, StoredTable> TABLES =

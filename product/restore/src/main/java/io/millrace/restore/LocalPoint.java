@@ -78,7 +78,7 @@ final class LocalPoint {
                 .forEach(id -> attempt(List.of(id), () -> {
                     Partition partition = led(id);
                     if (!PointCoverage.isShard(id)) {
-                        logs.put(id, partition.log());
+                        logs.put(id, partition.logAfterTruncation().thenCompose(_ -> partition.log()));
                     }
                 }));
         logs.forEach((id, log) -> attempt(List.of(id), () -> deadline.await(log)));

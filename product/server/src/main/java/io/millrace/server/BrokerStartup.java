@@ -210,7 +210,7 @@ final class BrokerStartup {
         RequestDispatcher dispatcher = serve(network, metadata, storage, brokers, services, extensions, operations);
         jobs.askWith(broker -> brokers.connections().operations(broker, null));
         sweepDeletedTopics(metadata, storage, activity);
-        opened.add(standby).start(brokers.local(), operations.asBroker());
+        opened.add(standby).start(brokers.local(), brokers.requests(), operations.asBroker());
         HangingTransactionAborter aborter = startBackgroundTasks(metadata, storage, brokers, services);
         HttpBudgets budgets = HttpSetup.budgets(network, storage);
         Optional<InetSocketAddress> metricsAddress = monitoring.startMetrics(
@@ -556,7 +556,7 @@ final class BrokerStartup {
                         network.server().clientQuotas(),
                         schemasOfRecords(registry),
                         services.replication().waits()::writtenBytes)),
-                network.listeners().changes(broker.metadata(), broker.brokerId(), blocking),
+                standby.guard(network.listeners().changes(broker.metadata(), broker.brokerId(), blocking), blocking),
                 network.listeners().administrators());
     }
 

@@ -1,6 +1,8 @@
 package io.millrace.standby;
 
 import io.millrace.api.standby.StandbyStatus;
+import io.millrace.broker.access.CopyGuard;
+import io.millrace.broker.api.ChangeSubmitter;
 import io.millrace.broker.operation.Operation;
 import io.millrace.coordinator.share.ShareStateStore;
 import io.millrace.metadata.ClusterImage;
@@ -19,6 +21,7 @@ import io.millrace.standby.machine.StatusReport;
 import io.millrace.standby.operation.AnnounceRoleOperation;
 import io.millrace.standby.operation.CountCopyOperation;
 import io.millrace.standby.operation.CreateStandbyOperation;
+import io.millrace.standby.operation.DescribeEarlierCompactionOperation;
 import io.millrace.standby.operation.DescribePrimaryOperation;
 import io.millrace.standby.operation.DescribeReadOnlyOperation;
 import io.millrace.standby.operation.DescribeStandbyOperation;
@@ -26,9 +29,11 @@ import io.millrace.standby.operation.ProbeClusterOperation;
 import io.millrace.standby.operation.PromoteStandbyOperation;
 import io.millrace.standby.operation.PurgeCopyOperation;
 import io.millrace.standby.operation.ReadFinishedJobsOperation;
+import io.millrace.standby.records.CompactionChanges;
 import io.millrace.standby.records.LeaderCopies;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /** Starts and ends this broker's work for the link in the metadata. Unless the cluster is or was a standby, it has no thread and no connection. Safe for any thread. */
 public final class Standby implements AutoCloseable {
@@ -58,6 +63,7 @@ public final class Standby implements AutoCloseable {
                 new AnnounceRoleOperation(metadata),
                 new DescribePrimaryOperation(metadata),
                 new DescribeReadOnlyOperation(metadata),
+                new DescribeEarlierCompactionOperation(metadata),
                 new CountCopyOperation(metadata),
                 new ProbeClusterOperation(),
                 new PurgeCopyOperation(metadata, replicas),
@@ -65,13 +71,18 @@ public final class Standby implements AutoCloseable {
                 new DescribeStandbyOperation(this::localStatus));
     }
 
+    /** Adds what a standby and its primary do with the changes of clients. */
+    public ChangeSubmitter guard(ChangeSubmitter next, Executor blocking) {
+        return new CopyGuard(metadata, blocking, new CompactionChanges(metadata, config, blocking, next));
+    }
+
     /**
      * Begins to follow the metadata. The replicas must have subscribed to it before.
      *
-     * @param local the handlers of this broker, and {@code operations} its operations, both with the identity of a broker
+     * @param local the handlers of this broker, {@code others} those of the other brokers, and {@code operations} the operations, all with the identity of a broker
      */
-    public void start(BrokerRequests local, OperationClient operations) {
-        var changes = new CopyChanges(brokerId, local, operations);
+    public void start(BrokerRequests local, BrokerRequests others, OperationClient operations) {
+        var changes = new CopyChanges(brokerId, metadata, local, others, operations);
         metadata.subscribe((_, after, delta) -> follow(after, delta, changes));
     }
 

@@ -11,11 +11,13 @@ import io.millrace.broker.operation.Place;
 import io.millrace.coordinator.group.GroupCoordinator;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.ReadOnly;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.OperationType.Empty;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
@@ -63,6 +65,11 @@ public record ResetOffsetsOperation(MetadataLog metadata, GroupCoordinator group
             throw Errors.INVALID_GROUP_ID.exception(
                     "The id of a group can have " + Short.MAX_VALUE + " bytes at most.");
         }
+        reset.offsets()
+                .forEach(offset -> ReadOnly.group(metadata.image(), reset.group(), offset.topic())
+                        .ifPresent(reason -> {
+                            throw new PolicyViolationException(reason);
+                        }));
         OffsetCommitRequestData commit = reset.toCommit();
         var client = new GroupCoordinator.GroupClient(
                 GroupReset.COMMIT_VERSION,

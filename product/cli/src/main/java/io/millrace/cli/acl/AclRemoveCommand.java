@@ -53,7 +53,6 @@ final class AclRemoveCommand extends AdminCommand {
         if (!isConfirmed(confirmation, () -> change(admin, filters))) {
             return;
         }
-        warnIfAccessIsCopied(admin);
         Collection<AclBinding> removed = await(admin.deleteAcls(filters).all());
         for (AclBinding acl : AclText.sorted(removed)) {
             printTextOrJson("Removed " + AclText.line(acl) + "\n", AclListing.json(acl));

@@ -14,7 +14,7 @@ import io.millrace.cli.command.StopSignal;
 import io.millrace.cli.connector.ConnectorClient;
 import io.millrace.cli.registry.RegistryConnection;
 import io.millrace.cli.registry.RegistryOptions;
-import io.millrace.standby.link.LinkSettings;
+import io.millrace.metadata.standby.StandbyLink;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -103,7 +103,7 @@ public final class ApplyCommand extends ResultCommand {
 
     private Optional<String> login() {
         String key = SaslConfigs.SASL_JAAS_CONFIG;
-        return LinkSettings.user(Map.of(
+        return StandbyLink.user(Map.of(
                 key,
                 client.withUserProperties(new HashMap<>()).getOrDefault(key, "").toString()));
     }

@@ -1,18 +1,15 @@
 package io.millrace.cli.command;
 
 import io.millrace.api.admin.UserGroupsReport;
-import io.millrace.api.standby.StandbyStatus;
 import io.millrace.client.AdminResponses;
 import io.millrace.client.ClusterAdmin;
 import io.millrace.metadata.config.KeysWithoutEffect;
 import io.millrace.protocol.operation.OperationClient;
-import io.millrace.protocol.operation.OperationType;
 import io.millrace.security.acl.Principals;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
@@ -25,7 +22,6 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -63,21 +59,6 @@ public abstract class AdminCommand extends ResultCommand {
                                 .warnings()
                                 .apply(group))
                 .ifPresent(this::warn);
-    }
-
-    /** Warns before a change of access that a standby may undo. A refusal would prevent a revocation while the primary is lost. */
-    protected final void warnIfAccessIsCopied(Admin admin) {
-        Optional<StandbyStatus> found;
-        try {
-            found = operations(admin).find(StandbyStatus.TYPE, new OperationType.Empty());
-        } catch (ApiException _) {
-            return; // a revocation must not depend on the status, which needs other brokers
-        }
-        found.filter(status -> !status.state().equals(StandbyStatus.NONE)
-                        && status.selection().included().isEmpty())
-                .ifPresent(status -> warn(
-                        "This cluster is a standby, and copies users and ACLs again within seconds. Make the change on its primary "
-                                + status.primaryAddress() + ", unless it concerns only this cluster."));
     }
 
     /** Returns the client for Millrace's own operations. */

@@ -10,7 +10,6 @@ import io.millrace.metadata.standby.FailoverCluster;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.security.tls.TrustStoreFile;
-import io.millrace.standby.link.LinkSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,7 +104,7 @@ final class PairedClients {
                     "With --topic, no passwords or ACLs are copied. Create the users of your applications on both clusters.");
         }
         List<String> linkUsers = Stream.of(link.own(), link.primary())
-                .flatMap(settings -> LinkSettings.user(settings).stream())
+                .flatMap(settings -> StandbyLink.user(settings).stream())
                 .distinct()
                 .toList();
         List<String> notes = new ArrayList<>();

@@ -83,9 +83,6 @@ final class UserCreateCommand extends AdminCommand {
         }
         InvalidChangeException.requireNone(
                 NewNames.userRefusal(name).filter(_ -> !exists).or(() -> InvisibleCharacters.problem(groups.stream())));
-        if (exists) {
-            warnIfAccessIsCopied(admin);
-        }
         Optional<UserFile> file = Optional.ofNullable(clientFile).map(path -> new UserFile(path, name, client));
         file.ifPresent(UserFile::check);
         String password = randomPassword ? Passwords.random() : PasswordInput.read(name, passwordFile);

@@ -53,7 +53,6 @@ final class UserDeleteCommand extends AdminCommand {
             requireOtherUser(name, users);
         }
         if (isConfirmed(confirmation, () -> Removals.ofUser(name))) {
-            warnIfAccessIsCopied(admin);
             PasswordRequests.delete(admin, name);
             printResult("Deleted user " + name + ".", "user", name, "deleted", true);
         }

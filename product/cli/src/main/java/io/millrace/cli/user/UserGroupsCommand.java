@@ -49,7 +49,6 @@ final class UserGroupsCommand extends AdminCommand {
             if (name == null) {
                 throw CliException.usage("Whose groups? Give the name of a user.");
             }
-            warnIfAccessIsCopied(admin);
             change(operations(admin), name);
         }
         UserGroupsReport report = UserGroupsReport.of(operations(admin));

@@ -1,4 +1,4 @@
 package io.millrace.metadata.standby;
 
-/** The last offsets of a partition that the primary has deleted before they were copied. Both are included. */
+/** Offsets of a partition that a copy lacks. Both are included. */
 public record CopyGap(long first, long last) {}

@@ -5,8 +5,15 @@ import io.millrace.protocol.operation.RecordJson;
 import io.millrace.system.Wildcards;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.common.config.SaslConfigs;
 
 /**
  * Makes this cluster the standby of another. The component names are stored.
@@ -25,6 +32,8 @@ public record StandbyLink(
         long keepMs,
         boolean rewinds,
         Phase phase) {
+    private static final Pattern USER = Pattern.compile("\\susername\\s*=\\s*(?:\"([^\"]*)\"|'([^']*)'|([^\\s;]+))");
+
     /** In their order. A promotion goes through SWITCHING and STOPPED, or through FORCED. */
     public enum Phase {
         FOLLOWING,
@@ -62,6 +71,23 @@ public record StandbyLink(
 
     public static Predicate<String> selection(List<String> included, List<String> excluded) {
         return Wildcards.selector(included, excluded).and(name -> !ConnectTopics.isTransient(name));
+    }
+
+    /** Returns the user in the settings of a client. Empty without a password login. */
+    public static Optional<String> user(Map<String, String> settings) {
+        return USER.matcher(settings.getOrDefault(SaslConfigs.SASL_JAAS_CONFIG, ""))
+                .results()
+                .findFirst()
+                .flatMap(found -> Stream.of(found.group(1), found.group(2), found.group(3))
+                        .filter(Objects::nonNull)
+                        .findFirst());
+    }
+
+    /** Returns the users with which the link logs in. Each cluster keeps its own passwords for them. */
+    public Set<String> users() {
+        return Stream.of(own, primary)
+                .flatMap(settings -> user(settings).stream())
+                .collect(Collectors.toSet());
     }
 
     public boolean copies() {

@@ -67,11 +67,12 @@ public final class ClusterCopy {
         this.verifyAll = settings.verifiesAll();
         this.workers = workers;
         this.warnings = warnings;
-        this.policies = new PolicyCopy(target.admin(), settings.passwords(), warnings);
+        PolicyWrites writes = settings.writes().orElseGet(() -> new AdminPolicyWrites(target.admin()));
+        this.policies = new PolicyCopy(target.admin(), writes, settings.passwords(), warnings);
         this.changes = settings.changes().orElseGet(() -> new AdminTopicChanges(target.admin()));
         this.topics = new TopicCopy(target.admin(), changes, settings.replicas(), warnings);
-        this.groups = new GroupCopy(target.admin(), warnings);
-        this.renewal = new OffsetRenewal(target.admin(), warnings);
+        this.groups = new GroupCopy(target.admin(), writes, warnings);
+        this.renewal = new OffsetRenewal(target.admin(), writes, warnings);
         this.connectors = new ConnectorCopy(source, target, warnings);
     }
 

@@ -1,22 +1,20 @@
 package io.millrace.migration.cluster;
 
 import io.millrace.metadata.access.UserGroups;
+import io.millrace.metadata.standby.CopiedEntries;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
-import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.apache.kafka.common.resource.ResourcePattern;
 
 /**
  * The metadata of a cluster that belongs to no topic.
@@ -33,7 +31,7 @@ public record ClusterPolicies(
     public static final ClusterPolicies NONE =
             new ClusterPolicies(Set.of(), Map.of(), Map.of(), Map.of(), UserGroups.EMPTY);
 
-    /** Names each ACL, quota, key of a configuration, membership and inactive group. The names are stored, so they must stay as they are. */
+    /** Names each ACL, quota, key of a configuration, membership and inactive group. See {@link CopiedEntries}. */
     public Stream<String> entryNames() {
         List<String> names = new ArrayList<>();
         var _ = only(names::add);
@@ -48,40 +46,26 @@ public record ClusterPolicies(
                 .forEach((user, groups) -> members.put(
                         user,
                         groups.stream()
-                                .filter(group -> names.test("member " + user + ' ' + group))
+                                .filter(group -> names.test(CopiedEntries.member(user, group)))
                                 .toList()));
         members.values().removeIf(List::isEmpty);
         return new ClusterPolicies(
-                acls.stream().filter(acl -> names.test(name(acl))).collect(Collectors.toSet()),
-                only(quotas, entity -> "quota " + new TreeMap<>(entity.entries()), names),
+                acls.stream().filter(acl -> names.test(CopiedEntries.acl(acl))).collect(Collectors.toSet()),
+                only(quotas, CopiedEntries::quota, names),
                 Map.of(),
-                only(configs, resource -> "config " + resource.type() + ' ' + resource.name(), names),
+                only(configs, CopiedEntries::setting, names),
                 UserGroups.of(
                         members,
                         userGroups.inactive().stream()
-                                .filter(group -> names.test("inactive " + group))
+                                .filter(group -> names.test(CopiedEntries.inactiveGroup(group)))
                                 .toList()));
     }
 
-    private static String name(AclBinding acl) {
-        ResourcePattern pattern = acl.pattern();
-        AccessControlEntry entry = acl.entry();
-        return "acl "
-                + List.of(
-                        pattern.resourceType(),
-                        pattern.patternType(),
-                        pattern.name(),
-                        entry.principal(),
-                        entry.host(),
-                        entry.operation(),
-                        entry.permissionType());
-    }
-
     private static <O, V> Map<O, Map<String, V>> only(
-            Map<O, Map<String, V>> all, Function<O, String> ownerName, Predicate<String> names) {
+            Map<O, Map<String, V>> all, BiFunction<O, String, String> name, Predicate<String> names) {
         Map<O, Map<String, V>> kept = new HashMap<>();
         all.forEach((owner, values) -> values.forEach((key, value) -> {
-            if (names.test(ownerName.apply(owner) + ' ' + key)) {
+            if (names.test(name.apply(owner, key))) {
                 kept.computeIfAbsent(owner, _ -> new HashMap<>()).put(key, value);
             }
         }));

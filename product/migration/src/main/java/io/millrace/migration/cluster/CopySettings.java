@@ -11,16 +11,18 @@ import java.util.Optional;
  * @param verifiesAll whether the verification compares all records, or the last batch of each partition
  * @param copiesSchemas false leaves the schema registry of the target alone
  * @param changes replaces Kafka's admin client for a target whose topics clients cannot change
+ * @param writes replaces it likewise for policies and offsets
  */
 public record CopySettings(
         Optional<Short> replicas,
         Map<String, String> passwords,
         boolean verifiesAll,
         boolean copiesSchemas,
-        Optional<TopicChanges> changes) {
+        Optional<TopicChanges> changes,
+        Optional<PolicyWrites> writes) {
     public CopySettings(
             Optional<Short> replicas, Map<String, String> passwords, boolean verifiesAll, boolean copiesSchemas) {
-        this(replicas, passwords, verifiesAll, copiesSchemas, Optional.empty());
+        this(replicas, passwords, verifiesAll, copiesSchemas, Optional.empty(), Optional.empty());
     }
 
     @Override

@@ -27,11 +27,13 @@ import org.apache.kafka.common.errors.UnknownMemberIdException;
 /** Copies the offsets of groups. A group that has moved to the target keeps the progress that it has made there. */
 public final class GroupCopy {
     private final Admin admin;
+    private final PolicyWrites writes;
     private final TransferWarnings warnings;
     private final Map<String, GroupPositions> copied = new HashMap<>();
 
-    public GroupCopy(Admin admin, TransferWarnings warnings) {
+    public GroupCopy(Admin admin, PolicyWrites writes, TransferWarnings warnings) {
         this.admin = admin;
+        this.writes = writes;
         this.warnings = warnings;
     }
 
@@ -115,10 +117,8 @@ public final class GroupCopy {
                                             start -> start.getValue().offset())))
                     .all());
         } else {
-            await(admin.alterConsumerGroupOffsets(
-                            group.group(),
-                            offsets.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)))
-                    .all());
+            await(writes.commitOffsets(
+                    group.group(), offsets.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
         }
     }
 

@@ -37,11 +37,13 @@ final class OffsetRenewal {
     private static final int RENEWALS_PER_RETENTION = 4;
 
     private final Admin admin;
+    private final PolicyWrites writes;
     private final TransferWarnings warnings;
     private long dueNanos = System.nanoTime();
 
-    OffsetRenewal(Admin admin, TransferWarnings warnings) {
+    OffsetRenewal(Admin admin, PolicyWrites writes, TransferWarnings warnings) {
         this.admin = admin;
+        this.writes = writes;
         this.warnings = warnings;
     }
 
@@ -85,9 +87,7 @@ final class OffsetRenewal {
                                 + group.length()
                                 + each.getValue().metadata().length())) {
                     var request = part.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
-                    commits.add(Map.entry(
-                            group,
-                            admin.alterConsumerGroupOffsets(group, request).all()));
+                    commits.add(Map.entry(group, writes.commitOffsets(group, request)));
                 }
             }
             commits.forEach(commit -> awaitCommit(commit.getKey(), commit.getValue()));

@@ -2,18 +2,17 @@ package io.millrace.migration.cluster;
 
 import com.google.common.collect.Sets;
 import io.millrace.client.AdminResponses;
-import io.millrace.client.ClusterAdmin;
 import io.millrace.client.Pieces;
 import io.millrace.client.ResourceWriter;
 import io.millrace.client.SuperUsers;
 import io.millrace.metadata.config.keys.GroupConfigs;
+import io.millrace.metadata.standby.CopiedEntries;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
@@ -33,9 +32,6 @@ import org.apache.kafka.common.resource.ResourceType;
  * and replaces neither passwords nor configuration that the target had before.
  */
 final class PolicyCopy {
-    /** Broker keys that concern the source's own listeners, administrators or reassignments. */
-    private static final Pattern LOCAL_KEYS =
-            Pattern.compile("super\\.users|(listener|ssl|sasl)\\..*|.*\\.throttled\\.rate");
 
     private static final String MISSING_USERS = "These users are not copied, because brokers do not reveal passwords: ";
 
@@ -45,15 +41,15 @@ final class PolicyCopy {
     private final Admin admin;
     private final Map<String, String> passwords;
     private final TransferWarnings warnings;
-    private final ResourceWriter writer;
+    private final PolicyWrites writes;
     private final PolicyChanges changes;
     private ClusterPolicies copied = ClusterPolicies.NONE;
 
-    PolicyCopy(Admin admin, Map<String, String> passwords, TransferWarnings warnings) {
+    PolicyCopy(Admin admin, PolicyWrites writes, Map<String, String> passwords, TransferWarnings warnings) {
         this.admin = admin;
         this.passwords = passwords;
         this.warnings = warnings;
-        this.writer = new ResourceWriter(admin);
+        this.writes = writes;
         this.changes = new PolicyChanges(warnings);
     }
 
@@ -72,7 +68,7 @@ final class PolicyCopy {
                         copyConfig(resource, values, target.configs().getOrDefault(resource, Map.of())));
         resetConfigs(source, target);
         copyQuotas(source);
-        if (!new UserGroupCopy(ClusterAdmin.operations(admin), warnings).tryCopy(source, copied, target)) {
+        if (!new UserGroupCopy(writes.operations(), warnings).tryCopy(source, copied, target)) {
             return;
         }
         copyAcls(source.acls(), target.acls());
@@ -156,7 +152,7 @@ final class PolicyCopy {
                 return;
             }
             String setting = key + '=' + value + " for " + owner;
-            if (LOCAL_KEYS.matcher(key).matches() || (existing != null && !existing.equals(before.get(key)))) {
+            if (CopiedEntries.isLocalKey(key) || (existing != null && !existing.equals(before.get(key)))) {
                 warnings.add(
                         "The target keeps its own value instead of " + setting + ". 'millrace config set' changes it.");
             } else {
@@ -166,7 +162,7 @@ final class PolicyCopy {
         missing.stream()
                 .map(AlterConfigOp::configEntry)
                 .filter(entry -> ThreadCountSteps.KEYS.contains(entry.name()))
-                .forEach(new ThreadCountSteps(admin, warnings)::approach);
+                .forEach(new ThreadCountSteps(admin, writes, warnings)::approach);
         if (missing.size() > 1 && setTogether(resource, missing)) {
             return;
         }
@@ -174,7 +170,7 @@ final class PolicyCopy {
             changes.send(
                     "settings",
                     List.of(List.of(change)),
-                    one -> writer.configure(Map.of(resource, one)),
+                    one -> Map.of(resource, writes.configure(resource, one)),
                     _ -> change.configEntry().name() + '='
                             + change.configEntry().value() + " for " + owner);
         }
@@ -185,7 +181,7 @@ final class PolicyCopy {
             List<String> resets = before.entrySet().stream()
                     .filter(each ->
                             !source.configs().getOrDefault(resource, Map.of()).containsKey(each.getKey())
-                                    && !LOCAL_KEYS.matcher(each.getKey()).matches()
+                                    && !CopiedEntries.isLocalKey(each.getKey())
                                     && each.getValue()
                                             .equals(target.configs()
                                                     .getOrDefault(resource, Map.of())
@@ -195,7 +191,7 @@ final class PolicyCopy {
             changes.send(
                     "settings",
                     resets.isEmpty() ? List.of() : List.of(resets),
-                    all -> writer.configure(Map.of(resource, ResourceWriter.edits(Map.of(), all))),
+                    all -> Map.of(resource, writes.configure(resource, ResourceWriter.edits(Map.of(), all))),
                     _ -> "the reset of " + resets);
         });
     }
@@ -203,7 +199,7 @@ final class PolicyCopy {
     /** Some values are valid only together. Returns false if the target rejects them. */
     private boolean setTogether(ConfigResource resource, List<AlterConfigOp> values) {
         try {
-            writer.configure(resource, values);
+            AdminResponses.await(writes.configure(resource, values));
             return true;
         } catch (ApiException reportedForEachValue) {
             return false;
@@ -224,7 +220,7 @@ final class PolicyCopy {
         changes.send(
                 "quotas",
                 Pieces.of(quotas, quota -> quota.entity().toString().length()),
-                writer::alterQuotas,
+                writes::alterQuotas,
                 entity -> entity.entries().toString());
     }
 
@@ -236,15 +232,13 @@ final class PolicyCopy {
         changes.send(
                 "ACLs",
                 Pieces.of(missing, PolicyCopy::length, ACLS_PER_REQUEST),
-                writer::addAcls,
+                new ResourceWriter(admin)::addAcls,
                 AclBinding::toString);
         List<AclBinding> removed = copied.acls().stream()
                 .filter(acl -> !source.contains(acl))
                 .sorted(firstBy(AclPermissionType.ALLOW))
                 .toList();
-        for (List<AclBinding> piece : Pieces.of(removed, PolicyCopy::length)) {
-            writer.removeAcls(piece).values().forEach(AdminResponses::await);
-        }
+        Pieces.of(removed, PolicyCopy::length).forEach(writes::removeAcls);
         if (target.stream()
                 .anyMatch(acl -> !source.contains(acl) && !copied.acls().contains(acl))) {
             warnings.add("The target keeps ACLs that the source does not have. Review them with 'millrace acl list'.");

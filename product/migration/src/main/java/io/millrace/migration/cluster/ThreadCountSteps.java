@@ -1,5 +1,6 @@
 package io.millrace.migration.cluster;
 
+import io.millrace.client.AdminResponses;
 import io.millrace.client.ResourceReader;
 import io.millrace.client.ResourceWriter;
 import io.millrace.metadata.config.keys.BrokerConfigs;
@@ -15,7 +16,7 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.utils.Utils;
 
 /** Prepares the change of a thread count, which a broker at most doubles or halves with one request. Blocks. */
-record ThreadCountSteps(Admin admin, TransferWarnings warnings) {
+record ThreadCountSteps(Admin admin, PolicyWrites writes, TransferWarnings warnings) {
     static final Set<String> KEYS = Set.of(BrokerConfigs.LOG_CLEANER_THREADS, BrokerReplicationKeys.FETCHERS);
 
     private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
@@ -28,8 +29,8 @@ record ThreadCountSteps(Admin admin, TransferWarnings warnings) {
         try {
             for (long step : between(
                     counts(key).getFirst(), Long.parseLong(wanted.value().strip()))) {
-                new ResourceWriter(admin)
-                        .configure(ALL_BROKERS, ResourceWriter.edits(Map.of(key, Long.toString(step)), List.of()));
+                AdminResponses.await(writes.configure(
+                        ALL_BROKERS, ResourceWriter.edits(Map.of(key, Long.toString(step)), List.of())));
                 // Any broker may check the next step. One with a value of its own never follows.
                 for (int polls = 0; polls < POLLS_MAX && !counts(key).equals(List.of(step)); polls++) {
                     Utils.sleep(POLL_MS);

@@ -35,8 +35,13 @@ public record TopicDefinition(
                 value("errors.deadletterqueue.group.enable", "").strip());
     }
 
-    boolean compacted() {
+    public boolean compacted() {
         return value(TopicConfig.CLEANUP_POLICY_CONFIG, "").contains(TopicConfig.CLEANUP_POLICY_COMPACT);
+    }
+
+    /** Returns a limit such as retention.ms, or -1 if the topic has none. */
+    public long limit(String key) {
+        return Long.parseLong(value(key, "-1").strip());
     }
 
     public TimeRetention retention() {

@@ -39,8 +39,8 @@ public record ShareRequests(
         if (name != null && !access.permits(AclOperation.READ, ResourceType.TOPIC, name)) {
             return new Led(Errors.TOPIC_AUTHORIZATION_FAILED, null);
         }
-        if (name != null && ReadOnly.refusesOffsets(image.get(), name)) {
-            return new Led(Errors.POLICY_VIOLATION, null); // the new primary would deliver the jobs again
+        if (name != null && ReadOnly.group(image.get(), key.groupId(), name).isPresent()) {
+            return new Led(Errors.POLICY_VIOLATION, null); // the primary would deliver the jobs again
         }
         return led(key);
     }

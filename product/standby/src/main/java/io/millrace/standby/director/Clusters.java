@@ -25,7 +25,7 @@ final class Clusters implements AutoCloseable {
 
     final MetadataLog metadata;
     final StandbyLink link;
-    private final CopyChanges changes;
+    final CopyChanges changes;
     private final Map<Step.Side, ClusterLogs> connected = new EnumMap<>(Step.Side.class);
 
     /** Logs each warning of the copiers once. */
@@ -68,7 +68,7 @@ final class Clusters implements AutoCloseable {
                 own(),
                 link.primaryId(),
                 own(),
-                new CopySettings(Optional.empty(), Map.of(), false, true, Optional.of(changes)),
+                new CopySettings(Optional.empty(), Map.of(), false, true, Optional.of(changes), Optional.of(changes)),
                 new PartitionWorkers(listener),
                 StoppedTopics.never(),
                 warnings);

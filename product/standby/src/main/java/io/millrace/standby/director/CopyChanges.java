@@ -1,31 +1,64 @@
 package io.millrace.standby.director;
 
+import io.millrace.broker.groups.CoordinatorLookup;
+import io.millrace.client.AdminResponses;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.PartitionImage;
+import io.millrace.migration.cluster.PolicyWrites;
 import io.millrace.migration.cluster.TopicChanges;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.protocol.operation.OperationClient;
 import io.millrace.standby.operation.PurgeCopyOperation;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.BrokerNotAvailableException;
+import org.apache.kafka.common.errors.NetworkException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.internals.KafkaFutureImpl;
+import org.apache.kafka.common.message.AlterClientQuotasResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
+import org.apache.kafka.common.message.DeleteAclsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.requests.AlterClientQuotasRequest;
+import org.apache.kafka.common.requests.AlterClientQuotasResponse;
+import org.apache.kafka.common.requests.DeleteAclsRequest;
+import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes copies with the identity of this broker, because no client may change them.
+ * Changes copied topics, policies and offsets with the identity of this broker, because no client may change them.
  *
  * @param local reaches the handlers of this broker without a connection
+ * @param others reaches the other brokers
  */
-public record CopyChanges(int brokerId, BrokerRequests local, OperationClient operations) implements TopicChanges {
+public record CopyChanges(
+        int brokerId, MetadataLog metadata, BrokerRequests local, BrokerRequests others, OperationClient operations)
+        implements TopicChanges, PolicyWrites {
     private static final int TIMEOUT_MS = 10_000;
+
+    /** The last version with the names of topics. */
+    private static final short COMMIT_VERSION = 9;
 
     @Override
     public void increasePartitions(String topic, int count) {
@@ -42,19 +75,87 @@ public record CopyChanges(int brokerId, BrokerRequests local, OperationClient op
 
     @Override
     public void alterConfig(String topic, List<AlterConfigOp> changes) {
-        var resource = new IncrementalAlterConfigsRequestData.AlterConfigsResource()
-                .setResourceType(ConfigResource.Type.TOPIC.id())
-                .setResourceName(topic);
-        changes.forEach(change -> resource.configs()
-                .add(new IncrementalAlterConfigsRequestData.AlterableConfig()
-                        .setName(change.configEntry().name())
-                        .setValue(change.configEntry().value())
-                        .setConfigOperation(change.opType().id())));
-        var request = new IncrementalAlterConfigsRequestData();
-        request.resources().add(resource);
-        send(request, new IncrementalAlterConfigsResponseData())
-                .responses()
+        AdminResponses.await(configure(new ConfigResource(ConfigResource.Type.TOPIC, topic), changes));
+    }
+
+    @Override
+    public KafkaFuture<Void> configure(ConfigResource resource, Collection<AlterConfigOp> edits) {
+        var request = new IncrementalAlterConfigsRequest.Builder(List.of(resource), Map.of(resource, edits), false)
+                .build()
+                .data();
+        return result(
+                local.sendLatest(brokerId, request, new IncrementalAlterConfigsResponseData()),
+                response -> response.responses().forEach(each -> require(each.errorCode(), each.errorMessage())));
+    }
+
+    @Override
+    public Map<ClientQuotaEntity, KafkaFuture<Void>> alterQuotas(Collection<ClientQuotaAlteration> edits) {
+        Map<ClientQuotaEntity, KafkaFutureImpl<Void>> results = new HashMap<>();
+        edits.forEach(edit -> results.put(edit.entity(), new KafkaFutureImpl<>()));
+        var request = new AlterClientQuotasRequest.Builder(edits, false).build().data();
+        new AlterClientQuotasResponse(send(request, new AlterClientQuotasResponseData())).complete(results);
+        return Map.copyOf(results);
+    }
+
+    @Override
+    public void removeAcls(Collection<AclBinding> acls) {
+        var request = new DeleteAclsRequestData()
+                .setFilters(acls.stream()
+                        .map(acl -> DeleteAclsRequest.deleteAclsFilter(acl.toFilter()))
+                        .toList());
+        send(request, new DeleteAclsResponseData())
+                .filterResults()
                 .forEach(each -> require(each.errorCode(), each.errorMessage()));
+    }
+
+    /** The coordinators exist, because the saved cut is committed before any group. */
+    @Override
+    public KafkaFuture<Void> commitOffsets(String group, Map<TopicPartition, OffsetAndMetadata> offsets) {
+        int coordinator = CoordinatorLookup.coordinator(metadata.image(), group);
+        CompletableFuture<OffsetCommitResponseData> sent = coordinator == PartitionImage.NO_LEADER
+                ? CompletableFuture.failedFuture(Errors.COORDINATOR_NOT_AVAILABLE.exception())
+                : (coordinator == brokerId ? local : others)
+                        .send(
+                                coordinator,
+                                ApiKeys.OFFSET_COMMIT,
+                                COMMIT_VERSION,
+                                commit(group, offsets),
+                                new OffsetCommitResponseData());
+        return result(
+                sent,
+                response -> response.topics().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .forEach(each -> require(each.errorCode(), null)));
+    }
+
+    private static OffsetCommitRequestData commit(String group, Map<TopicPartition, OffsetAndMetadata> offsets) {
+        Map<String, OffsetCommitRequestData.OffsetCommitRequestTopic> topics = new HashMap<>();
+        offsets.forEach((partition, offset) -> topics.computeIfAbsent(
+                        partition.topic(), name -> new OffsetCommitRequestData.OffsetCommitRequestTopic().setName(name))
+                .partitions()
+                .add(new OffsetCommitRequestData.OffsetCommitRequestPartition()
+                        .setPartitionIndex(partition.partition())
+                        .setCommittedOffset(offset.offset())
+                        .setCommittedLeaderEpoch(offset.leaderEpoch().orElse(RecordBatch.NO_PARTITION_LEADER_EPOCH))
+                        .setCommittedMetadata(offset.metadata())));
+        return new OffsetCommitRequestData().setGroupId(group).setTopics(List.copyOf(topics.values()));
+    }
+
+    /** A request without a response can be repeated. */
+    private static <T> KafkaFuture<Void> result(CompletableFuture<T> sent, Consumer<T> check) {
+        var result = new KafkaFutureImpl<Void>();
+        var _ = sent.thenAccept(check).whenComplete((_, failure) -> {
+            if (failure == null) {
+                result.complete(null);
+            } else {
+                Throwable cause = Errors.maybeUnwrapException(failure);
+                result.completeExceptionally(
+                        cause instanceof ApiException
+                                ? cause
+                                : new NetworkException("A broker of this cluster does not answer: " + cause, cause));
+            }
+        });
+        return result;
     }
 
     @Override
@@ -76,8 +177,7 @@ public record CopyChanges(int brokerId, BrokerRequests local, OperationClient op
     }
 
     private <T extends ApiMessage> T send(ApiMessage request, T response) {
-        ApiKeys key = ApiKeys.forId(request.apiKey());
-        return local.send(brokerId, key, key.latestVersion(), request, response).join();
+        return local.sendLatest(brokerId, request, response).join();
     }
 
     private static void require(short error, @Nullable String message) {

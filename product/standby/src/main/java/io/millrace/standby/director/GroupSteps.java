@@ -141,7 +141,8 @@ final class GroupSteps {
         Set<String> refused = new TreeSet<>();
         for (GroupEdit edit : edits) {
             GroupProgress group = edit.set();
-            if (tryDelete(edit) && new GroupCopy(admin(), clusters.warnings).overwrite(positions(group))) {
+            if (tryDelete(edit)
+                    && new GroupCopy(admin(), clusters.changes, clusters.warnings).overwrite(positions(group))) {
                 jobs.write(group);
             } else {
                 refused.add(group.name());

@@ -10,6 +10,7 @@ import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.TransactionMarker;
 import io.millrace.standby.machine.Step;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,13 +31,27 @@ record LogSteps(Clusters clusters) {
 
     /** Leaves out the partitions that are not available. */
     Map<TopicPartition, Long> offsets(Step.Side side, Step.Bound bound, List<TopicPartition> partitions) {
-        return new OffsetReader(clusters.of(side).admin())
-                .withTimeoutMs(OFFSETS_TIMEOUT_MS)
-                .leavingOut(RetriableException.class)
+        return reader(side)
                 .list(
                         partitions,
                         bound == Step.Bound.START ? OffsetSpec.earliest() : OffsetSpec.latest(),
                         bound == Step.Bound.STABLE ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED);
+    }
+
+    /** Searches the primary's logs, with one request for each time. */
+    Map<TopicPartition, Long> offsetsAt(Map<TopicPartition, Long> timesMs) {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        timesMs.keySet().stream()
+                .collect(Collectors.groupingBy(partition -> timesMs.getOrDefault(partition, 0L)))
+                .forEach((timeMs, partitions) ->
+                        offsets.putAll(reader(Step.Side.OTHER).list(partitions, OffsetSpec.forTimestamp(timeMs))));
+        return offsets;
+    }
+
+    private OffsetReader reader(Step.Side side) {
+        return new OffsetReader(clusters.of(side).admin())
+                .withTimeoutMs(OFFSETS_TIMEOUT_MS)
+                .leavingOut(RetriableException.class);
     }
 
     Map<TopicPartition, Long> firstCommits(List<PartitionRange> ranges) {

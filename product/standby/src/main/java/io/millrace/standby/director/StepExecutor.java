@@ -52,6 +52,7 @@ final class StepExecutor {
             case Step.Announce each -> after(() -> other().call(AnnounceRoleCall.TYPE, each.request()), each.then());
             case Step.Count each -> with(count(each.known()), each.then());
             case Step.ReadOffsets each -> with(logs.offsets(each.side(), each.bound(), each.partitions()), each.then());
+            case Step.FindTimes each -> with(logs.offsetsAt(each.timesMs()), each.then());
             case Step.ReadProducers each -> with(clusters.of(each.side()).producers(each.partitions()), each.then());
             case Step.FindCommits each -> with(logs.firstCommits(each.ranges()), each.then());
             case Step.Fence each -> after(() -> logs.fence(each.side(), each.producerIds()), each.then());

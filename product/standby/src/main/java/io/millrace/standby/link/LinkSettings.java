@@ -7,10 +7,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.SslConfigs;
@@ -35,7 +33,6 @@ public final class LinkSettings {
     private static final Pattern PASSWORD_LOGIN = Pattern.compile(
             "\\s*org\\.apache\\.kafka\\.common\\.security\\.(?:plain\\.Plain|scram\\.Scram)LoginModule\\s+required"
                     + "(?:\\s+\\w+\\s*=\\s*(?:\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^'\\\\]++|\\\\.)*+'|[^\\s;\"']++)){1,4}\\s*;\\s*");
-    private static final Pattern USER = Pattern.compile("\\susername\\s*=\\s*(?:\"([^\"]*)\"|'([^']*)'|([^\\s;]+))");
     private static final int CHARS_MAX = 100_000;
     private static final int TIMEOUT_MS = 10_000;
 
@@ -59,16 +56,6 @@ public final class LinkSettings {
             throw new InvalidConfigurationException(
                     "A standby logs in to both clusters with a password or a certificate. Create a super user for it");
         }
-    }
-
-    /** Empty without a password login. */
-    public static Optional<String> user(Map<String, String> settings) {
-        return USER.matcher(settings.getOrDefault(SaslConfigs.SASL_JAAS_CONFIG, ""))
-                .results()
-                .findFirst()
-                .flatMap(found -> Stream.of(found.group(1), found.group(2), found.group(3))
-                        .filter(Objects::nonNull)
-                        .findFirst());
     }
 
     /**

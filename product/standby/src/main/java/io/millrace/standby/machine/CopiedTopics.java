@@ -161,6 +161,10 @@ final class CopiedTopics {
 
     private Step updateCopies(Primary primary, List<TopicDefinition> wanted, Supplier<Step> then) {
         Map<String, TopicNote> notes = new HashMap<>();
+        Set<String> uncompacted = wanted.stream()
+                .filter(topic -> !topic.compacted())
+                .map(TopicDefinition::name)
+                .collect(Collectors.toSet());
         return deleteWhenDue(primary, notes, () -> {
             List<TopicDefinition> absent = wanted.stream()
                     .filter(topic -> isSelected(topic.name())
@@ -170,7 +174,7 @@ final class CopiedTopics {
             return copy(
                     absent,
                     notes,
-                    () -> new TopicAdoption(at, primary, this::isSelected, notes).run(() -> {
+                    () -> new TopicAdoption(at, primary, this::isSelected, uncompacted, notes).run(() -> {
                         List<TopicDefinition> copies = wanted.stream()
                                 .filter(topic -> CopyQueries.isCopyOf(at.image(), topic.name(), primary))
                                 .toList();
@@ -237,13 +241,13 @@ final class CopiedTopics {
                 .toList());
         return at.offsets(Step.Side.OTHER, Step.Bound.START, partitions, theirs -> {
             List<TopicPartition> purged = partitions.stream()
-                    .filter(partition -> theirs.getOrDefault(partition, 0L) > 0)
+                    .filter(partition -> theirs.getOrDefault(partition, 0L) > 0
+                            || PurgedRecords.copyStart(at.image(), partition) > 0)
                     .toList();
-            return at.offsets(
-                    Step.Side.OWN,
-                    Step.Bound.START,
-                    purged,
-                    own -> follow(copies, new DelayedLosses.Starts(own, theirs), notes, then));
+            return at.offsets(Step.Side.OWN, Step.Bound.START, purged, own -> {
+                var starts = new DelayedLosses.Starts(own, theirs);
+                return PurgedRecords.find(at, copies, starts, () -> follow(copies, starts, notes, then));
+            });
         });
     }
 

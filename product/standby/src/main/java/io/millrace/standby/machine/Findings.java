@@ -3,6 +3,7 @@ package io.millrace.standby.machine;
 import io.millrace.api.standby.StandbyStatus;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.standby.CopyGap;
 import io.millrace.metadata.state.ClusterState;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,9 @@ public final class Findings {
     Set<String> stopped = Set.of();
 
     List<String> groupsBehind = List.of();
+
+    /** See {@link PurgedRecords}. */
+    Map<TopicPartition, CopyGap> purged = Map.of();
 
     /** The reason why the primary cannot reach this cluster, or empty text. Absent until the primary has been asked. */
     Optional<String> wayBack = Optional.empty();
@@ -64,6 +68,7 @@ public final class Findings {
         copy.notes = notes;
         copy.stopped = stopped;
         copy.groupsBehind = groupsBehind;
+        copy.purged = purged;
         copy.wayBack = wayBack;
         copy.peerState = peerState;
         copy.peerProblem = peerProblem;

@@ -1,15 +1,14 @@
 package io.millrace.standby.machine;
 
 import com.google.common.collect.Maps;
-import com.google.common.hash.Hashing;
 import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.api.standby.DescribePrimaryCall.Primary;
 import io.millrace.metadata.ElectionSettings;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.access.UserGroups;
+import io.millrace.metadata.standby.CopiedEntries;
 import io.millrace.metadata.standby.CopyProgress;
 import io.millrace.migration.cluster.ClusterPolicies;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +16,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
@@ -27,10 +25,6 @@ import org.apache.kafka.common.config.ConfigResource;
  * settings of their queues. Before anything changes here, it raises the count by which a primary from older disks is recognised.
  */
 final class PolicyFollowing {
-    private static final Pattern DELETING = Pattern.compile("log\\.(retention\\..*|cleanup\\.policy)");
-
-    /** The names of the entries that give access. */
-    private static final Pattern ACCESS = Pattern.compile("(acl|member|user) .*", Pattern.DOTALL);
 
     /** The count also rises without a change of the metadata, so that older disks are noticed if they lack only offsets or schemas. */
     private static final long COUNT_INTERVAL_MS = 60_000;
@@ -88,7 +82,7 @@ final class PolicyFollowing {
                         stored.digests().stream(),
                         digests(primary).stream(),
                         primary.progress().stream().flatMap(ofFormerStandby -> ofFormerStandby.digests().stream()),
-                        divergedAccess(primary).map(PolicyFollowing::digest))
+                        divergedAccess(primary).map(CopiedEntries::digest))
                 .flatMap(part -> part)
                 .distinct()
                 .toList();
@@ -113,13 +107,13 @@ final class PolicyFollowing {
                 .filter(former -> former.included().isEmpty())
                 .isPresent();
         return at.link.rewinds() && hadAll && at.progress().count() == 0
-                ? names(own, Descriptions.credentials(at.image())).filter(ACCESS.asMatchPredicate())
+                ? names(own, Descriptions.credentials(at.image())).filter(CopiedEntries::givesAccess)
                 : Stream.empty();
     }
 
     Step copy(Primary primary, Supplier<Step> then) {
         Set<Long> known = Set.copyOf(at.progress().digests());
-        Predicate<String> wasCopied = name -> known.contains(digest(name));
+        Predicate<String> wasCopied = name -> known.contains(CopiedEntries.digest(name));
         ClusterPolicies wanted = withOwnRetention();
         ClusterPolicies replaced = own.only(wasCopied);
         if (!isWholeCluster()) {
@@ -141,16 +135,14 @@ final class PolicyFollowing {
 
     /** Topics that are no copies keep the defaults that decide when their records are deleted. The copies get the primary's values one by one. */
     private ClusterPolicies withOwnRetention() {
-        if (!isWholeCluster()
-                || CopyQueries.marked(at.image(), mark -> !mark.isCopy()).isEmpty()) {
+        if (!isWholeCluster() || !StandbyMarks.hasOwnTopics(at.image())) {
             return ofPrimary;
         }
         Map<String, String> defaults =
                 new HashMap<>(ofPrimary.configs().getOrDefault(ElectionSettings.ALL_BROKERS, Map.of()));
-        defaults.keySet().removeIf(DELETING.asMatchPredicate());
-        defaults.putAll(Maps.filterKeys(
-                at.image().configs(ElectionSettings.ALL_BROKERS),
-                key -> DELETING.matcher(key).matches()));
+        defaults.keySet().removeIf(CopiedEntries::isDeletingKey);
+        defaults.putAll(
+                Maps.filterKeys(at.image().configs(ElectionSettings.ALL_BROKERS), CopiedEntries::isDeletingKey));
         Map<ConfigResource, Map<String, String>> configs = new HashMap<>(ofPrimary.configs());
         configs.put(ElectionSettings.ALL_BROKERS, defaults);
         return new ClusterPolicies(
@@ -159,7 +151,7 @@ final class PolicyFollowing {
 
     private List<Long> digests(Primary primary) {
         return names(ofPrimary, isWholeCluster() ? primary.users() : List.of())
-                .map(PolicyFollowing::digest)
+                .map(CopiedEntries::digest)
                 .sorted()
                 .toList();
     }
@@ -169,7 +161,7 @@ final class PolicyFollowing {
     }
 
     private static String name(DescribePrimaryCall.Credential credential) {
-        return "user " + credential;
+        return CopiedEntries.password(credential.user(), credential.mechanism());
     }
 
     /** A sum does not depend on the order. */
@@ -183,11 +175,7 @@ final class PolicyFollowing {
                                 "settings " + primary.settings(),
                                 "interval " + at.now.timeMs() / COUNT_INTERVAL_MS))
                 .flatMap(parts -> parts)
-                .mapToLong(part -> digest(part.toString()))
+                .mapToLong(part -> CopiedEntries.digest(part.toString()))
                 .sum();
-    }
-
-    private static long digest(String name) {
-        return Hashing.sha256().hashString(name, StandardCharsets.UTF_8).asLong();
     }
 }

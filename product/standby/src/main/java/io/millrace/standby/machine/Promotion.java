@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 
 /** Makes the copies writable, and ends the link. It needs nothing from the primary. */
@@ -29,12 +30,14 @@ final class Promotion {
     static Step release(Situation at) {
         List<TopicImage> copies = CopyQueries.marked(at.image(), CopyMark::isCopy);
         boolean isForced = at.link.phase() == StandbyLink.Phase.FORCED;
-        return Transactions.fenceOwn(
+        Supplier<Step> release = () -> Transactions.fenceOwn(
                 at,
                 () -> at.ownOffsets(
                         Step.Bound.END,
                         CopyQueries.partitions(copies),
                         ends -> isForced ? truncate(at, copies, ends) : open(at, copies, ends)));
+        // A forced promotion can follow a rewind at once. A planned one has seen all leaders reach its cut.
+        return isForced ? at.afterMarks(copies, release) : release.get();
     }
 
     /** Other partitions may lack records of a transaction that commits after the saved cut. Each loses its records from the first such commit on. */

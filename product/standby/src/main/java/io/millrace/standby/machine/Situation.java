@@ -6,6 +6,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.StateParts;
+import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.standby.CopyProgress;
@@ -86,6 +87,19 @@ final class Situation {
             List<TopicPartition> partitions,
             Function<Map<TopicPartition, Long>, Step> then) {
         return partitions.isEmpty() ? then.apply(Map.of()) : new Step.ReadOffsets(side, bound, partitions, then);
+    }
+
+    /**
+     * Continues when the leaders of these topics have applied their marks, and have truncated their logs. A leader on another broker can answer
+     * from the state before. Only a cut shows that none does, because it checks their leader epochs.
+     */
+    Step afterMarks(List<TopicImage> topics, Supplier<Step> then) {
+        return topics.isEmpty()
+                ? then.get()
+                : new Step.TakeCut(
+                        Step.Side.OWN,
+                        topics.stream().map(topic -> topic.id().toString()).toList(),
+                        _ -> then.get());
     }
 
     /** Reads offsets of this cluster's partitions, and ends the round unless all are available. */

@@ -10,6 +10,7 @@ import io.millrace.metadata.ReadOnly;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.StateParts;
 import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.standby.CopyGap;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.CopyRow;
 import io.millrace.metadata.standby.PairRole;
@@ -151,6 +152,17 @@ public final class StatusReport {
                             + names(found.groupsBehind.stream())
                             + ". Stop their members in this cluster, or give those another group."));
         }
+        if (!found.purged.isEmpty()) {
+            refusals.add(
+                    new Refusal(
+                            false,
+                            false,
+                            "A switch would lose records that this cluster has deleted while it was the primary, and that the present primary has: "
+                                    + names(found.purged.keySet().stream()
+                                            .map(TopicPartition::topic)
+                                            .distinct())
+                                    + ". To copy them, delete these topics here. To give them up, run 'millrace topic purge' on the primary."));
+        }
         found.wayBack
                 .filter(problem -> !problem.isEmpty())
                 .ifPresent(problem -> refusals.add(new Refusal(
@@ -225,6 +237,12 @@ public final class StatusReport {
             long end = found.primaryEnds.getOrDefault(partition, 0L);
             lag += Math.max(0, end - own);
             atRisk += Math.max(0, Math.max(end, own) - saved.stable());
+            CopyGap purged = found.purged.get(partition);
+            if (purged != null) {
+                atRisk += purged.last() - purged.first() + 1;
+                problem.add("Partition " + partition.partition() + ": This cluster has deleted the offsets "
+                        + purged.first() + " to " + purged.last() + ", which the primary has.");
+            }
             isLagKnown &= found.primaryEnds.containsKey(partition);
             isRiskKnown &= saved.stable() != StandbyStatus.UNKNOWN;
             image.state()

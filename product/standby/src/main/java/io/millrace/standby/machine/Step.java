@@ -76,6 +76,10 @@ public sealed interface Step {
             Side side, Bound bound, List<TopicPartition> partitions, Function<Map<TopicPartition, Long>, Step> then)
             implements Step {}
 
+    /** The result has the primary's first offset at or after each time, or -1. It lacks the partitions that are not available. */
+    record FindTimes(Map<TopicPartition, Long> timesMs, Function<Map<TopicPartition, Long>, Step> then)
+            implements Step {}
+
     record ReadProducers(
             Side side, List<TopicPartition> partitions, Function<Map<TopicPartition, List<ProducerState>>, Step> then)
             implements Step {}

@@ -1,5 +1,6 @@
 package io.millrace.standby.machine;
 
+import com.google.common.collect.Sets;
 import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.api.standby.DescribePrimaryCall.Primary;
 import io.millrace.metadata.MetadataCommand;
@@ -10,22 +11,31 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Turns topics of this cluster into copies: new ones, and those from the time when it was the primary, which may have to be rewound.
  *
  * @param isSelected says whether the link asks for a topic
+ * @param uncompacted the topics that the primary does not compact
  * @param notes gets the topics that cannot become copies
  */
-record TopicAdoption(Situation at, Primary primary, Predicate<String> isSelected, Map<String, TopicNote> notes) {
+record TopicAdoption(
+        Situation at,
+        Primary primary,
+        Predicate<String> isSelected,
+        Set<String> uncompacted,
+        Map<String, TopicNote> notes) {
     /** @param isUsed whether it may have producers and groups */
     private record Decided(TopicImage topic, TopicStep step, boolean isUsed) {}
 
     Step run(Supplier<Step> then) {
-        return decide(false, () -> resume(then));
+        return decide(Set.of(), false, () -> resume(then));
     }
 
     /**
@@ -38,10 +48,13 @@ record TopicAdoption(Situation at, Primary primary, Predicate<String> isSelected
         List<TopicPartition> partitions = CopyQueries.partitions(stopped);
         Supplier<Step> copy =
                 () -> at.mark(PairRules.remark(at.image(), CopyMark.Role.STOPPED, CopyMark.Role.COPY), then);
-        return at.ownOffsets(Step.Bound.STABLE, partitions, ends -> GroupRewind.run(stopped, ends, copy));
+        return at.afterMarks(
+                stopped,
+                () -> at.ownOffsets(Step.Bound.STABLE, partitions, ends -> GroupRewind.run(stopped, ends, copy)));
     }
 
-    private Step decide(boolean isFenced, Supplier<Step> then) {
+    /** @param settled the ids of the held topics whose leaders are known to take no more records */
+    private Step decide(Set<Uuid> settled, boolean isFenced, Supplier<Step> then) {
         List<TopicImage> candidates = CopyQueries.marked(at.image(), mark -> !mark.isCopy()).stream()
                 .filter(topic -> StandbyMarks.of(at.image(), topic.name()).isReadOnly()
                         || (isSelected.test(topic.name()) && primary.topics().containsKey(topic.name())))
@@ -51,20 +64,33 @@ record TopicAdoption(Situation at, Primary primary, Predicate<String> isSelected
                     .filter(topic -> ends.keySet().containsAll(CopyQueries.partitions(topic)))
                     .map(topic -> decide(topic, ends))
                     .toList();
-            List<MetadataCommand.MarkChange> roles = new ArrayList<>();
-            decided.forEach(each -> {
-                if (each.step() instanceof TopicStep.Remark(CopyMark.Role role)) {
-                    roles.add(PairRules.remark(at.image(), each.topic(), role));
-                }
-            });
+            List<MetadataCommand.MarkChange> roles = newRoles(decided);
             if (!roles.isEmpty()) {
-                return at.mark(roles, () -> decide(false, then));
+                return at.mark(roles, () -> decide(Set.of(), false, then));
+            }
+            List<TopicImage> copies = decided.stream()
+                    .filter(each -> each.step() instanceof TopicStep.Copy)
+                    .map(Decided::topic)
+                    .toList();
+            Set<Uuid> ids = copies.stream().map(TopicImage::id).collect(Collectors.toSet());
+            if (!settled.containsAll(ids)) {
+                return at.afterMarks(copies, () -> decide(Sets.union(settled, ids), false, then));
             }
             // A transaction that is still open here must not end after the other cluster has decided about its records.
             return !isFenced && !usedCopies(decided).isEmpty()
-                    ? Transactions.fenceOwn(at, () -> decide(true, then))
+                    ? Transactions.fenceOwn(at, () -> decide(settled, true, then))
                     : adopt(decided, then);
         });
+    }
+
+    private List<MetadataCommand.MarkChange> newRoles(List<Decided> decided) {
+        List<MetadataCommand.MarkChange> roles = new ArrayList<>();
+        decided.forEach(each -> {
+            if (each.step() instanceof TopicStep.Remark(CopyMark.Role role)) {
+                roles.add(PairRules.remark(at.image(), each.topic(), role));
+            }
+        });
+        return roles;
     }
 
     private Decided decide(TopicImage topic, Map<TopicPartition, Long> ends) {
@@ -73,7 +99,7 @@ record TopicAdoption(Situation at, Primary primary, Predicate<String> isSelected
                 topic.id().toString(),
                 StandbyMarks.of(at.image(), topic.name()),
                 CopyQueries.leaderEpoch(topic),
-                at.isCompacted(topic.name()),
+                compaction(topic.name()),
                 partitions.stream()
                         .map(partition -> ends.getOrDefault(partition, 0L))
                         .toList(),
@@ -88,6 +114,13 @@ record TopicAdoption(Situation at, Primary primary, Predicate<String> isSelected
                 TopicStep.of(local, source, at.link.rewinds()),
                 local.ends().stream().anyMatch(end -> end > 0)
                         || source.filter(local::sharesHistory).isPresent());
+    }
+
+    private TopicStep.Compaction compaction(String topic) {
+        if (!at.isCompacted(topic)) {
+            return TopicStep.Compaction.NONE;
+        }
+        return uncompacted.contains(topic) ? TopicStep.Compaction.ONLY_HERE : TopicStep.Compaction.BOTH;
     }
 
     private static List<TopicImage> usedCopies(List<Decided> decided) {

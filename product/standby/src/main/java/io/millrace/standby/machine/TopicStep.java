@@ -23,6 +23,14 @@ sealed interface TopicStep {
     /** @param reason a sentence with the next step */
     record Conflict(String reason) implements TopicStep {}
 
+    /** Whether this cluster compacts the topic, and whether the primary does too. */
+    enum Compaction {
+        NONE,
+        BOTH,
+        /** As after a promotion that has undone a change of the cleanup policy. This cluster may lack records that the primary keeps. */
+        ONLY_HERE
+    }
+
     /**
      * @param ends those of its partitions. They are final only if it is read-only, and its producers are fenced
      * @param uploaded the ends of their records in the bucket
@@ -32,7 +40,7 @@ sealed interface TopicStep {
             String id,
             CopyMark mark,
             int leaderEpoch,
-            boolean isCompacted,
+            Compaction compaction,
             List<Long> ends,
             List<Long> uploaded,
             boolean isSelected) {
@@ -86,6 +94,13 @@ sealed interface TopicStep {
                     + ". To put them aside and copy the topic, run 'millrace standby create' again with "
                     + StandbyStatus.REWIND_OPTION + '.');
         }
+        boolean mayLackRecords = local.compaction() == Compaction.ONLY_HERE
+                && local.ends().stream().anyMatch(end -> end > 0);
+        if (mayLackRecords && !mayTruncate) {
+            return new Conflict(
+                    "This cluster has compacted it, and the primary does not. To copy it from its start, run 'millrace standby create' again with "
+                            + StandbyStatus.REWIND_OPTION + '.');
+        }
         if (local.ends().size() > source.partitions()) {
             return new Conflict(
                     "It has more partitions here than in the primary. Add them there, or delete the topic here.");
@@ -96,7 +111,9 @@ sealed interface TopicStep {
             long end = local.ends().get(index);
             long shared = local.sharedEnd(source, index);
             // Compaction may have removed earlier values in favour of the records that are truncated.
-            long offset = local.isCompacted() && end > shared ? 0 : Math.min(end, shared);
+            long offset = mayLackRecords || (local.compaction() == Compaction.BOTH && end > shared)
+                    ? 0
+                    : Math.min(end, shared);
             if (local.uploaded().get(index) > offset) {
                 return new Conflict("Partition " + index + " cannot be truncated to offset " + offset
                         + ", because later records are in the bucket. To copy the topic again, delete it here.");

@@ -61,9 +61,7 @@ final class Transactions {
     static Step abortCopied(Situation at, Supplier<Step> then) {
         List<TopicImage> promoted =
                 CopyQueries.marked(at.image(), mark -> mark.rewind().isPromotion());
-        // A cut succeeds only if all leaders have the latest metadata. Others would report the producers from before
-        // the truncation.
-        return GroupFollowing.readOwn(promoted, _ -> abortOpen(at, promoted, then));
+        return at.afterMarks(promoted, () -> abortOpen(at, promoted, then));
     }
 
     private static Step abortOpen(Situation at, List<TopicImage> promoted, Supplier<Step> then) {

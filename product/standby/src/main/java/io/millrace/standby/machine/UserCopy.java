@@ -4,7 +4,6 @@ import io.millrace.api.standby.DescribePrimaryCall.Credential;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.standby.StandbyLink;
-import io.millrace.standby.link.LinkSettings;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -18,9 +17,7 @@ final class UserCopy {
     /** @param wasCopied selects the credentials of this cluster that are deleted if the primary lacks them */
     static List<MetadataCommand> commands(
             ClusterImage image, StandbyLink link, List<Credential> ofPrimary, Predicate<Credential> wasCopied) {
-        Set<String> linkUsers = Stream.of(link.own(), link.primary())
-                .flatMap(settings -> LinkSettings.user(settings).stream())
-                .collect(Collectors.toSet());
+        Set<String> linkUsers = link.users();
         List<Credential> present = Descriptions.credentials(image);
         Set<Credential> unchanged = Set.copyOf(present);
         Set<List<?>> remaining = ofPrimary.stream().map(UserCopy::key).collect(Collectors.toSet());

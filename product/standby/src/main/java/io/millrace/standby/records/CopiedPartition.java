@@ -212,7 +212,7 @@ final class CopiedPartition {
                             LeaderClient.records(data),
                             new PartitionRange(name(), position().replica().fetchOffset(), Long.MAX_VALUE, false)),
                     data.highWatermark(),
-                    () -> compaction.tombstoneMs(primary, name().topic()));
+                    () -> compaction.tombstoneMs(primary, name().topic(), Math.max(completeMs, storedCompleteMs())));
         } catch (RetriableException e) {
             LOG.debug("Cannot ask the primary about {}", name(), e);
             return Optional.empty();

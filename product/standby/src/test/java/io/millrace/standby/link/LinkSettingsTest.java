@@ -3,6 +3,7 @@ package io.millrace.standby.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.metadata.standby.StandbyLink;
 import java.util.Map;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ class LinkSettingsTest {
 
         LinkSettings.check(settings);
 
-        assertThat(LinkSettings.user(settings)).hasValue("ann");
+        assertThat(StandbyLink.user(settings)).hasValue("ann");
     }
 
     @ParameterizedTest

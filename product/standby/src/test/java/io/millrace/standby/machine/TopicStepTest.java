@@ -17,7 +17,14 @@ class TopicStepTest {
 
     private static TopicStep.Local local(
             CopyMark mark, long end, boolean isCompacted, long uploaded, boolean isSelected) {
-        return new TopicStep.Local("ours", mark, 3, isCompacted, List.of(end), List.of(uploaded), isSelected);
+        return new TopicStep.Local(
+                "ours",
+                mark,
+                3,
+                isCompacted ? TopicStep.Compaction.BOTH : TopicStep.Compaction.NONE,
+                List.of(end),
+                List.of(uploaded),
+                isSelected);
     }
 
     private static TopicStep copyFrom(long offset, boolean isIncomplete) {
@@ -51,6 +58,14 @@ class TopicStepTest {
     void copiesADivergedCompactedTopicFromItsStart() {
         assertThat(TopicStep.of(local(HELD, 5, true, 0, true), PROMOTED, true)).isEqualTo(copyFrom(5, false));
         assertThat(TopicStep.of(local(HELD, 6, true, 0, true), PROMOTED, true)).isEqualTo(copyFrom(0, true));
+    }
+
+    @Test
+    void copiesATopicAgainThatOnlyThisClusterHasCompacted() {
+        var local =
+                new TopicStep.Local("ours", HELD, 3, TopicStep.Compaction.ONLY_HERE, List.of(5L), List.of(0L), true);
+        assertThat(TopicStep.of(local, PROMOTED, false).toString()).contains("has compacted it", "--rewind");
+        assertThat(TopicStep.of(local, PROMOTED, true)).isEqualTo(copyFrom(0, true));
     }
 
     @Test

@@ -294,8 +294,19 @@ final class ModelCluster {
                                 new RemoteLog("manifest", 0, end, 0, 1, 0, 1, 0, RemoteLog.NONE.oldest()))))));
     }
 
-    /** Returns false if the cluster refuses the offsets of this topic. */
+    /** Returns false if the cluster refuses the commit of a consumer. */
     boolean commit(String group, TopicPartition partition, GroupProgress.Position position) {
+        boolean isAccepted = (pair.bug == PairBug.FORMER_PRIMARY_TAKES_OFFSETS
+                        || ReadOnly.group(image(), group, partition.topic()).isEmpty())
+                && move(group, partition, position);
+        if (isAccepted) {
+            pair.checks.offsetCommitted(this, partition);
+        }
+        return isAccepted;
+    }
+
+    /** Moves a group as the reset of a queue does, or a commit that has passed its check before the group was marked as copied. */
+    boolean move(String group, TopicPartition partition, GroupProgress.Position position) {
         boolean isAccepted = !ReadOnly.refusesOffsets(image(), partition.topic());
         if (isAccepted) {
             disk.groups.computeIfAbsent(group, _ -> new HashMap<>()).put(partition, position);

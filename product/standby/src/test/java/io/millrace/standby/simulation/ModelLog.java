@@ -26,6 +26,13 @@ final class ModelLog {
      */
     record Entry(long id, Type type, long transaction) {}
 
+    /** The time of all records. */
+    long timeMs = Long.MAX_VALUE;
+
+    long firstSince(long sinceMs) {
+        return timeMs >= sinceMs && start < end() ? start : -1;
+    }
+
     long end() {
         return entries.size();
     }

@@ -85,6 +85,13 @@ final class ModelSteps {
                         each.then());
             case Step.Count each -> with(count(each.known()), each.then());
             case Step.ReadOffsets each -> with(offsets(each), each.then());
+            case Step.FindTimes each ->
+                with(
+                        Maps.toMap(
+                                each.timesMs().keySet(),
+                                partition -> log(other(), partition)
+                                        .firstSince(each.timesMs().getOrDefault(partition, 0L))),
+                        each.then());
             case Step.ReadProducers each -> with(producers(at(each.side()), each.partitions()), each.then());
             case Step.FindCommits each ->
                 with(

@@ -6,6 +6,7 @@ import java.util.Optional;
 enum PairBug {
     NONE(Optional.empty()),
     ROLES_HAVE_NO_EPOCH(Optional.of(PairInvariant.ONE_PRIMARY)),
+    FORMER_PRIMARY_TAKES_OFFSETS(Optional.of(PairInvariant.ONE_PRIMARY)),
     PRODUCERS_ARE_NOT_FENCED(Optional.of(PairInvariant.COMMIT_IS_KEPT)),
     RISK_IS_NOT_MEASURED_AFTER_OLDER_DISKS(Optional.of(PairInvariant.LOSS_WAS_SHOWN)),
     HELD_LOG_TAKES_ALL_MARKERS(Optional.of(PairInvariant.FORMER_PRIMARY_CAN_FOLLOW)),

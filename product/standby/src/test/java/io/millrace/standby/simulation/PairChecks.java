@@ -96,6 +96,13 @@ final class PairChecks {
         }
     }
 
+    void offsetCommitted(ModelCluster cluster, TopicPartition partition) {
+        PairInvariant.ONE_PRIMARY.require(
+                !handedOver.containsKey(cluster)
+                        || cluster.mark(partition.topic()).role() != CopyMark.Role.HELD,
+                () -> cluster + " takes offsets of " + partition + " after its handover");
+    }
+
     void consumed(String group, List<Entry> entries) {
         entries.forEach(
                 entry -> consumed.computeIfAbsent(group, _ -> new HashSet<>()).add(entry.id()));

@@ -1,6 +1,7 @@
 package io.millrace.standby.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.standby.PromoteStandbyCall;
 import io.millrace.api.standby.StandbyStatus;
@@ -8,6 +9,7 @@ import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.StateParts;
 import io.millrace.metadata.standby.CopyGap;
+import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.standby.machine.Step;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.TopicConfig;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -119,6 +122,85 @@ class PairRacesTest {
                 .filteredOn(step -> step instanceof Step.TakeCut || step instanceof Step.ReadProducers)
                 .first()
                 .isInstanceOf(Step.TakeCut.class);
+    }
+
+    private static boolean is(Step step, Step.Bound bound) {
+        return step instanceof Step.ReadOffsets read && read.side() == Step.Side.OWN && read.bound() == bound;
+    }
+
+    @Test
+    void forcedPromotionTakesACutBeforeItReadsTheEnds() {
+        var _ = rounds();
+        pair.promote(west, new PromoteStandbyCall.Request(true));
+        assertThat(round())
+                .filteredOn(step -> step instanceof Step.TakeCut || is(step, Step.Bound.END))
+                .first()
+                .isInstanceOf(Step.TakeCut.class);
+    }
+
+    @Test
+    void rewindTakesACutBeforeItReadsTheStableOffsets() {
+        var _ = rounds();
+        pair.promote(west, new PromoteStandbyCall.Request(true));
+        var _ = rounds();
+        pair.create(east, List.of(), 0, true);
+        for (int steps = 0; east.mark(ORDERS.topic()).role() != CopyMark.Role.STOPPED; steps++) {
+            assertThat(steps).isLessThan(2_000);
+            var _ = east.director.advance(false);
+        }
+        var _ = east.director.advance(false);
+        assertThat(east.director.nextStep()).isInstanceOf(Step.TakeCut.class);
+    }
+
+    @Test
+    void adoptionKeepsARecordThatALeaderTakesBeforeItLearnsOfTheHold() {
+        runUntil(step ->
+                step instanceof Step.TakeCut || west.mark(ORDERS.topic()).isCopy());
+        var own = new ModelLog.Entry(pair.nextId(), ModelLog.Type.RECORD, ModelLog.NO_TRANSACTION);
+        west.log(ORDERS).entries.add(own);
+        var _ = rounds();
+        assertThat(west.mark(ORDERS.topic()).isCopy()).isFalse();
+        assertThat(west.log(ORDERS).entries).containsExactly(own);
+    }
+
+    private void run(ModelCluster standby) {
+        for (int count = 0; count < 10; count++) {
+            pair.nowMs += 1_000;
+            standby.copyAllRecords();
+            standby.director.finishRound();
+        }
+    }
+
+    /** The switch undoes the purge, which west has only delayed. */
+    private void purgeAndSwitch() {
+        east.log(ORDERS).start = 1;
+        beginSwitch();
+        var _ = rounds();
+        run(east);
+    }
+
+    @Test
+    void switchBackIsRefusedWhileThePrimaryHasRecordsThatThisClusterHasPurged() {
+        purgeAndSwitch();
+        assertThat(east.director.status().atRisk()).isEqualTo(1);
+        assertThat(east.director.status().topics().getFirst().problem()).contains("deleted the offsets 0 to 0");
+        assertThatThrownBy(() -> pair.promote(east, new PromoteStandbyCall.Request(false)))
+                .hasMessageContaining("would lose records");
+
+        east.deleteTopic(ORDERS.topic());
+        run(east);
+        assertThat(east.director.status().refusals()).isEmpty();
+        assertThat(east.log(ORDERS).start).isZero();
+    }
+
+    @Test
+    void switchBackIgnoresExpiredRecordsThatThePrimaryStillHas() {
+        east.configure(ORDERS.topic(), Map.of(TopicConfig.RETENTION_MS_CONFIG, "1000"));
+        var _ = rounds();
+        west.log(ORDERS).timeMs = 1;
+        purgeAndSwitch();
+        assertThat(east.director.status().refusals()).isEmpty();
+        assertThat(east.director.status().atRisk()).isZero();
     }
 
     @Test

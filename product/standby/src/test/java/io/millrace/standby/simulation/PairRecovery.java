@@ -87,6 +87,11 @@ record PairRecovery(SimulatedPair pair, List<String> included) {
                 standby.deleteTopic(topic.name());
             }
         }
+        for (StandbyStatus.Topic topic : standby.director.status().topics()) {
+            if (topic.problem().contains("This cluster has deleted the offsets")) {
+                standby.deleteTopic(topic.name());
+            }
+        }
         pair.create(standby, included, 0, true);
     }
 

@@ -263,7 +263,7 @@ final class PairSimulation {
                 && cluster.disk.received.contains(group)
                 && cluster.link().orElseThrow().phase() == StandbyLink.Phase.FOLLOWING) {
             pair.trace(() -> group + " is tried out in " + cluster);
-            var _ = cluster.commit(
+            var _ = cluster.move(
                     group,
                     partition,
                     new GroupProgress.Position(cluster.log(partition).stable(), "tried", List.of()));

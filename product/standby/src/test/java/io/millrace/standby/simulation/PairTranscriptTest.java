@@ -141,11 +141,14 @@ class PairTranscriptTest {
                         Long.parseLong(name), verb.equals("commit") ? ModelLog.Type.COMMIT : ModelLog.Type.ABORT));
                 cluster.writeMarkers(Integer.MAX_VALUE);
             }
-            case "read" -> {
+            case "read", "move" -> {
                 ModelLog log = cluster.log(first(words.get(1)));
                 pair.checks.consumed(name, log.visible());
-                require(cluster.commit(
-                        name, first(words.get(1)), new GroupProgress.Position(log.end(), "", List.of())));
+                var position = new GroupProgress.Position(log.end(), "", List.of());
+                require(
+                        verb.equals("read")
+                                ? cluster.commit(name, first(words.get(1)), position)
+                                : cluster.move(name, first(words.get(1)), position));
             }
             case "join" -> cluster.running.add(name);
             case "leave" -> cluster.running.remove(name);

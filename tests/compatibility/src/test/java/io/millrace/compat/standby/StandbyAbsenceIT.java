@@ -322,7 +322,7 @@ class StandbyAbsenceIT {
         try (var primary = Region.single("absence-primary", Map.of("log.cleaner.backoff.ms", "200"));
                 var standby = Region.single("absence-standby");
                 var producer = primary.clients().producer()) {
-            List<String> topics = List.of("shorter", "compacted", "harmless");
+            List<String> topics = List.of("shorter", "compacted", "restored", "harmless");
             for (String topic : topics) {
                 primary.millrace(
                                 "topic",
@@ -335,7 +335,8 @@ class StandbyAbsenceIT {
                                 "-c",
                                 "min.cleanable.dirty.ratio=0",
                                 "-c",
-                                "cleanup.policy=" + (topic.equals("shorter") ? "compact" : "delete"))
+                                "cleanup.policy="
+                                        + (List.of("shorter", "restored").contains(topic) ? "compact" : "delete"))
                         .assertSucceeded();
                 assertThat(producer.send(new ProducerRecord<>(topic, "deleted", "value")))
                         .succeedsWithin(Region.LIMIT);
@@ -365,13 +366,16 @@ class StandbyAbsenceIT {
                             .doesNotContain(topic.equals("harmless") ? 1L : 2L);
                 });
             }
+            primary.millrace("config", "set", "--topic", "restored", "delete.retention.ms=1d")
+                    .assertSucceeded();
             assertThat(producer.send(new ProducerRecord<>("harmless", "last", "last")))
                     .succeedsWithin(Region.LIMIT);
             standby.startAgain();
 
             standby.awaitStatus(
                     "shorter: Partition 0: The primary has compacted",
-                    "compacted: Partition 0: The primary has compacted");
+                    "compacted: Partition 0: The primary has compacted",
+                    "restored: Partition 0: The primary has compacted");
             Awaitility.await()
                     .atMost(Region.LIMIT)
                     .untilAsserted(() -> assertThat(standby.read("harmless")).endsWith("last"));

@@ -19,6 +19,7 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -265,8 +266,11 @@ class StandbyContentsIT {
             assertThat(JavaClients.done(target.listGroups().all()))
                     .extracting(GroupListing::groupId)
                     .doesNotContain("readers");
-            JavaClients.done(target.alterConsumerGroupOffsets("tried", Map.of(jobs, new OffsetAndMetadata(3)))
-                    .all());
+            assertThat(target.alterConsumerGroupOffsets("tried", Map.of(jobs, new OffsetAndMetadata(3)))
+                            .all())
+                    .failsWithin(Region.LIMIT)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(PolicyViolationException.class);
 
             standby.millrace("standby", "promote").assertSucceeded();
 

@@ -17,18 +17,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -223,6 +233,125 @@ class StandbyGuardsIT {
             assertThat(standby.millrace("export").assertSucceeded().out())
                     .doesNotContain(primary.cluster().bootstrap(), "millrace.standby");
         }
+    }
+
+    /** The second broker of the standby coordinates one of the two groups. */
+    @Test
+    void refusesChangesOfWhatItCopiesAndAcceptsItsOwn() {
+        try (var east = Region.single("copies-east");
+                var west = Region.single("copies-west");
+                Admin source = east.clients().admin();
+                Admin target = west.clients().admin()) {
+            west.cluster().addBroker("copies-west", Map.of("offsets.topic.num.partitions", "2"));
+            east.write("orders", List.of("a"));
+            change(source, "ann", true).forEach(JavaClients::done);
+            done(commit(source, "anne", 1));
+
+            east.millrace("user", "groups", "ann", "--add", "shop").assertSucceeded();
+            west.follow(east);
+            west.awaitCut();
+
+            assertRefused(change(target, "ann", false));
+            assertThat(west.millrace("group", "reset", "ann", "--from", "beginning")
+                            .assertFailed()
+                            .err())
+                    .contains("is a standby");
+            assertThat(west.millrace("user", "groups", "ann", "--remove", "shop")
+                            .assertFailed()
+                            .err())
+                    .contains("--bootstrap " + east.cluster().bootstrap());
+            for (String copied : List.of("ann", "anne")) {
+                assertThat(committed(target, copied)).containsExactly(1L);
+                assertCommitIsRefused(target, copied);
+            }
+            change(target, "own", true).forEach(JavaClients::done);
+            done(commit(target, "own", 0));
+            change(target, "own", false).forEach(JavaClients::done);
+
+            change(source, "ann", false).forEach(JavaClients::done);
+            change(source, "bob", true).forEach(JavaClients::done);
+            Awaitility.await().atMost(Region.LIMIT).untilAsserted(() -> {
+                assertThat(done(target.describeUserScramCredentials().users())).containsExactly("bob");
+                assertThat(done(target.describeAcls(AclBindingFilter.ANY).values()))
+                        .containsExactly(acl("bob"));
+                assertThat(done(target.describeClientQuotas(ClientQuotaFilter.all())
+                                .entities()))
+                        .containsOnlyKeys(entity("bob"));
+            });
+
+            west.millrace("standby", "promote").assertSucceeded();
+            assertRefused(change(source, "bob", false));
+            assertCommitIsRefused(source, "bob");
+            change(target, "bob", false).forEach(JavaClients::done);
+            done(commit(target, "bob", 0));
+            Awaitility.await()
+                    .atMost(Region.LIMIT)
+                    .untilAsserted(() -> assertThat(committed(source, "bob")).containsExactly(0L));
+        }
+    }
+
+    private static AclBinding acl(String user) {
+        return new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, "orders", PatternType.LITERAL),
+                new AccessControlEntry("User:" + user, "*", AclOperation.READ, AclPermissionType.ALLOW));
+    }
+
+    private static ClientQuotaEntity entity(String user) {
+        return new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, user));
+    }
+
+    /** Adds or removes an ACL, a password, a quota and a setting of a group. With the addition, that group also commits. */
+    private static List<KafkaFuture<?>> change(Admin admin, String name, boolean adds) {
+        if (adds && committed(admin, name).isEmpty()) {
+            done(commit(admin, name, 1));
+        }
+        var mechanism = ScramMechanism.SCRAM_SHA_256;
+        var setting = new AlterConfigOp(
+                new ConfigEntry("share.auto.offset.reset", "earliest"),
+                adds ? AlterConfigOp.OpType.SET : AlterConfigOp.OpType.DELETE);
+        var quota = new ClientQuotaAlteration.Op("producer_byte_rate", adds ? Double.valueOf(1e6) : null);
+        return List.of(
+                adds
+                        ? admin.createAcls(List.of(acl(name))).all()
+                        : admin.deleteAcls(List.of(acl(name).toFilter())).all(),
+                admin.alterUserScramCredentials(List.of(
+                                adds
+                                        ? new UserScramCredentialUpsertion(
+                                                name, new ScramCredentialInfo(mechanism, 4_096), "word")
+                                        : new UserScramCredentialDeletion(name, mechanism)))
+                        .all(),
+                admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity(name), List.of(quota))))
+                        .all(),
+                admin.incrementalAlterConfigs(
+                                Map.of(new ConfigResource(ConfigResource.Type.GROUP, name), List.of(setting)))
+                        .all());
+    }
+
+    private static void assertRefused(List<KafkaFuture<?>> changes) {
+        changes.forEach(change -> assertThat(change)
+                .failsWithin(Region.LIMIT)
+                .withThrowableThat()
+                .withMessageContaining("is a standby")
+                .withMessageContaining("--bootstrap"));
+    }
+
+    private static KafkaFuture<Void> commit(Admin admin, String group, long offset) {
+        return admin.alterConsumerGroupOffsets(
+                        group, Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(offset)))
+                .all();
+    }
+
+    private static List<Long> committed(Admin admin, String group) {
+        return done(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()).values().stream()
+                .map(OffsetAndMetadata::offset)
+                .toList();
+    }
+
+    private static void assertCommitIsRefused(Admin admin, String group) {
+        assertThat(commit(admin, group, 0))
+                .failsWithin(Region.LIMIT)
+                .withThrowableThat()
+                .withCauseInstanceOf(PolicyViolationException.class);
     }
 
     @Test

@@ -37,9 +37,7 @@ class StandbyWorkersIT {
                             .assertFailed()
                             .err())
                     .contains("would run in both clusters");
-            assertThat(standby.millrace("user", "groups", "ann", "--add", "shop")
-                            .err())
-                    .contains("Make the change on its primary");
+
             assertThat(worker.isAlive()).isTrue();
             awaitJob(member);
 

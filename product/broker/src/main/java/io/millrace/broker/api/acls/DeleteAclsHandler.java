@@ -1,5 +1,6 @@
 package io.millrace.broker.api.acls;
 
+import io.millrace.broker.access.CopyGuard;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.api.RequestContext;
@@ -11,6 +12,7 @@ import io.millrace.security.acl.Authorizer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
@@ -50,7 +52,12 @@ public record DeleteAclsHandler(MetadataLog metadata, Authorizer authorizer)
                 valid.add(filter);
             }
         }
-        return CommandResults.submitForResult(metadata, new DeleteAcls(valid), TIMEOUT_MS)
+        var command = new DeleteAcls(valid);
+        return CopyGuard.check(metadata, context.blocking(), context.access(), command)
+                .thenCompose(refusal -> refusal.isFailure()
+                        ? CompletableFuture.<CommandResult>completedFuture(
+                                new CommandResult.Refused(refusal.error(), refusal.messageWithFallback()))
+                        : CommandResults.submitForResult(metadata, command, TIMEOUT_MS))
                 .thenCompose(authorizer::afterUpdates)
                 .thenApply(result -> response(errors, result));
     }

@@ -24,14 +24,19 @@ public record OffsetCommitHandler(MetadataLog metadata, GroupCoordinator groups)
 
     @Override
     public CompletionStage<OffsetCommitResponseData> handle(RequestContext context, OffsetCommitRequestData request) {
-        return commit(ClientInfo.of(context), request);
+        return commit(ClientInfo.of(context), request, context.access().isBroker());
     }
 
     /** The caller has checked the permissions. */
     public CompletionStage<OffsetCommitResponseData> commit(
             GroupCoordinator.GroupClient client, OffsetCommitRequestData request) {
+        return commit(client, request, false);
+    }
+
+    private CompletionStage<OffsetCommitResponseData> commit(
+            GroupCoordinator.GroupClient client, OffsetCommitRequestData request, boolean isBroker) {
         boolean byId = client.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS;
-        ResolvedOffsetCommit commit = new ResolvedOffsetCommit(metadata.image(), request, byId);
+        ResolvedOffsetCommit commit = new ResolvedOffsetCommit(metadata.image(), request, byId, isBroker);
         if (commit.isEmpty()) {
             return CompletableFuture.completedFuture(commit.response());
         }

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
@@ -24,13 +25,20 @@ import org.apache.kafka.common.protocol.Errors;
 final class ResolvedOffsetCommit {
     private final ClusterImage image;
     private final boolean byId;
+    private final Predicate<String> isRefused;
     private final List<OffsetCommitRequestTopic> existingTopics = new ArrayList<>();
     private final Map<Object, OffsetCommitResponseTopic> responseTopics = new LinkedHashMap<>();
 
-    /** @param request loses the topics and partitions that do not exist */
-    ResolvedOffsetCommit(ClusterImage image, OffsetCommitRequestData request, boolean byId) {
+    /**
+     * @param request loses the topics and partitions that do not exist
+     * @param isBroker whether a broker commits, as a standby does for the groups of its primary
+     */
+    ResolvedOffsetCommit(ClusterImage image, OffsetCommitRequestData request, boolean byId, boolean isBroker) {
         this.image = image;
         this.byId = byId;
+        this.isRefused = topic -> isBroker
+                ? ReadOnly.refusesOffsets(image, topic)
+                : ReadOnly.group(image, request.groupId(), topic).isPresent();
         request.topics().forEach(this::resolve);
         request.setTopics(existingTopics);
     }
@@ -44,7 +52,7 @@ final class ResolvedOffsetCommit {
         if (topicImage.isEmpty()) {
             Errors error = byId ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
             topic.partitions().forEach(partition -> reject(topic, partition, error));
-        } else if (ReadOnly.refusesOffsets(image, topicImage.get().name())) {
+        } else if (isRefused.test(topicImage.get().name())) {
             topic.setName(topicImage.get().name()).setTopicId(topicImage.get().id());
             topic.partitions().forEach(partition -> reject(topic, partition, Errors.POLICY_VIOLATION));
         } else {

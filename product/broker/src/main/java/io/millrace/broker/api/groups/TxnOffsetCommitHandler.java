@@ -50,7 +50,7 @@ public record TxnOffsetCommitHandler(
             RequestContext context, TxnOffsetCommitRequestData request) {
         OffsetCommitRequestData offsets = toOffsetCommit(request);
         ResolvedOffsetCommit commit = new ResolvedOffsetCommit(
-                metadata.image(), offsets, context.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS);
+                metadata.image(), offsets, context.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS, false);
         return commit.isEmpty()
                 ? CompletableFuture.completedFuture(toResponse(commit.response()))
                 : commit(context, request, offsets)

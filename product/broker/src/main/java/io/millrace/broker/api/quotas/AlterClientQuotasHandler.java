@@ -1,6 +1,8 @@
 package io.millrace.broker.api.quotas;
 
+import io.millrace.broker.access.CopyGuard;
 import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.ChangeSubmitter;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.metadata.MetadataCommand.AlterClientQuotas;
@@ -35,7 +37,7 @@ public record AlterClientQuotasHandler(MetadataLog metadata) implements ApiHandl
     public CompletionStage<AlterClientQuotasResponseData> handle(
             RequestContext context, AlterClientQuotasRequestData request) {
         return CompletableFuture.supplyAsync(() -> plan(request.entries()), context.blocking())
-                .thenCompose(plan -> apply(plan, request.validateOnly()));
+                .thenCompose(plan -> apply(context, plan, request.validateOnly()));
     }
 
     /** The valid changes, and the errors of the other entities. */
@@ -58,14 +60,14 @@ public record AlterClientQuotasHandler(MetadataLog metadata) implements ApiHandl
         return new Plan(List.copyOf(changes.values()), errors);
     }
 
-    private CompletableFuture<AlterClientQuotasResponseData> apply(Plan plan, boolean validateOnly) {
+    private CompletableFuture<AlterClientQuotasResponseData> apply(
+            RequestContext context, Plan plan, boolean validateOnly) {
         List<ClientQuotaChange> changes = plan.changes().stream()
                 .filter(change -> !change.set().isEmpty() || !change.remove().isEmpty())
                 .toList();
-        return changes.isEmpty() || validateOnly
-                ? CompletableFuture.completedFuture(response(plan, ApiError.NONE))
-                : CommandResults.submit(metadata, new AlterClientQuotas(changes))
-                        .thenApply(error -> response(plan, error));
+        return new CopyGuard(metadata, context.blocking(), ChangeSubmitter.to(metadata))
+                .submit(context.access(), new AlterClientQuotas(changes), validateOnly || changes.isEmpty())
+                .thenApply(error -> response(plan, error));
     }
 
     private static AlterClientQuotasResponseData response(Plan plan, ApiError errorOfChanges) {

@@ -3,6 +3,7 @@ package io.millrace.standby.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.api.standby.CreateStandbyCall;
 import io.millrace.api.standby.PromoteStandbyCall;
 import io.millrace.api.standby.StandbyStatus;
 import io.millrace.metadata.FeatureLevel;
@@ -12,6 +13,7 @@ import io.millrace.metadata.standby.CopyGap;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.StandbyLink;
+import io.millrace.standby.machine.PairRules;
 import io.millrace.standby.machine.Step;
 import java.util.ArrayList;
 import java.util.List;
@@ -322,6 +324,82 @@ class PairRacesTest {
         pair.startFromOlderDisks(east, older);
         var _ = rounds();
         assertThat(phase()).isEqualTo(StandbyLink.Phase.FOLLOWING);
+    }
+
+    private void holdPrimary() {
+        beginSwitch();
+        runUntil(_ -> east.role().kind() == PairRole.Kind.YIELDING);
+        west.director.finishRound();
+    }
+
+    @Test
+    void switchIsAbandonedIfThePrimaryForgetsThatItHasYielded() {
+        beginSwitch();
+        runUntil(Step.Hold.class::isInstance);
+        ModelDisk older = east.disk.copy();
+        west.director.finishRound();
+        pair.startFromOlderDisks(east, older);
+
+        var _ = rounds();
+
+        assertThat(phase()).isEqualTo(StandbyLink.Phase.FOLLOWING);
+        assertThat(east.role().kind()).isEqualTo(PairRole.Kind.PRIMARY);
+    }
+
+    @Test
+    void switchIsAbandonedIfAnOperatorMakesThePrimaryAStandby() {
+        beginSwitch();
+        StandbyLink back = west.link().orElseThrow().reversed(west.id, Map.of());
+        PairRules.create(east.image(), new CreateStandbyCall.Request(back, List.of(), List.of()), pair.nowMs)
+                .forEach(east::apply);
+
+        west.director.finishRound();
+
+        assertThat(phase()).isEqualTo(StandbyLink.Phase.FOLLOWING);
+    }
+
+    /** Otherwise a revocation from the last seconds before the switch would be lost. */
+    @Test
+    void switchCopiesThePoliciesAgainAfterThePrimaryHasYielded() {
+        holdPrimary();
+
+        assertThat(round()).anyMatch(Step.CopyPolicies.class::isInstance);
+    }
+
+    @Test
+    void copyDoesNotStopWhileAnEmptyTopicIsMissing() {
+        east.createTopic("empty", 1, Map.of());
+        holdPrimary();
+        runUntil(Step.ReadStatus.class::isInstance);
+        west.deleteTopic("empty");
+
+        west.director.finishRound();
+
+        assertThat(phase()).isEqualTo(StandbyLink.Phase.SWITCHING);
+    }
+
+    /** Neither cluster takes records at that time. */
+    @Test
+    void switchTakesNoCutBetweenTheHandoverAndThePromotion() {
+        beginSwitch();
+        runUntil(_ -> west.role().kind() == PairRole.Kind.PRIMARY);
+        west.director.finishRound();
+
+        assertThat(round()).noneMatch(Step.TakeCut.class::isInstance);
+        assertThat(phase()).isEqualTo(StandbyLink.Phase.PROMOTED);
+    }
+
+    @Test
+    void promotionRaisesTheEpochIfTheClusterIsUpgradedMeanwhile() {
+        var older = new SimulatedPair(PairBug.NONE, FeatureLevel.OLDEST, null);
+        older.create(older.west, List.of(), 0, false);
+        older.promote(older.west, new PromoteStandbyCall.Request(true));
+        older.west.apply(new MetadataCommand.RaiseFeatureLevel(FeatureLevel.TYPED_STATE));
+
+        older.west.director.finishRound();
+
+        assertThat(older.west.role().kind()).isEqualTo(PairRole.Kind.PRIMARY);
+        assertThat(older.west.role().epoch().number()).isEqualTo(1);
     }
 
     @Test

@@ -136,7 +136,10 @@ final class TableLoading {
         }
     }
 
-    /** The sink has two tasks, no partitions by day, and a short interval, so that it hardly waits for its last commit. */
+    /**
+     * The sink has two tasks, no partitions by day, and a short interval, so that it hardly waits for its last commit. An idle task answers the
+     * sink's coordinator only once in {@code offset.flush.interval.ms}, whose default would add a minute.
+     */
     private void measureSink(String topic, String table) throws Exception {
         try (var worker = new ServerProcesses(Options.path("data"), "sink")) {
             Path home = worker.directory();
@@ -145,6 +148,7 @@ final class TableLoading {
                     bootstrap.servers=%s
                     listeners=http://127.0.0.1:%d
                     offset.storage.file.filename=%s/offsets
+                    offset.flush.interval.ms=500
                     plugin.discovery=service_load
                     key.converter=org.apache.kafka.connect.storage.StringConverter
                     value.converter=org.apache.kafka.connect.json.JsonConverter
@@ -161,6 +165,7 @@ final class TableLoading {
                     iceberg.tables.auto-create-enabled=true
                     iceberg.catalog.type=hadoop
                     iceberg.catalog.warehouse=file://%3$s
+                    iceberg.catalog.lock.acquire-interval-ms=50
                     iceberg.control.commit.interval-ms=2000
                     iceberg.control.commit.timeout-ms=5000
                     iceberg.kafka.bootstrap.servers=%4$s
@@ -173,6 +178,7 @@ final class TableLoading {
                     ServerProcesses.jdkTool("java"),
                     "-Xmx1g",
                     "-XX:+UseParallelGC",
+                    "-Dlog4j2.level=INFO",
                     "-cp",
                     jars,
                     "org.apache.kafka.connect.cli.ConnectStandalone",

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.sun.net.httpserver.HttpServer;
 import io.millrace.api.table.TableCommit;
 import io.millrace.api.table.TableList;
 import io.millrace.cli.command.ExitCode;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -30,6 +32,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
@@ -426,6 +429,41 @@ class TableCommandsTest {
                 .contains("Schema 777 is not in the registry", "--registry");
         assertThat(root.run(create("foreign") + " --once --dead-letters foreign-letters"))
                 .contains("It lacks 1 record(s)");
+    }
+
+    @Test
+    void logsInAtAnOutsideCatalogueWithOAuth() throws IOException {
+        root.run("topic create outside");
+        List<String> requests = new CopyOnWriteArrayList<>();
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            String path = exchange.getRequestURI().getPath();
+            String form = Utils.utf8(exchange.getRequestBody().readAllBytes());
+            requests.add(path + ' ' + exchange.getRequestHeaders().getFirst("Authorization"));
+            String answer = path.equals("/v1/config")
+                    ? "{'defaults':{},'overrides':{}}"
+                    : !path.equals("/token")
+                            ? "{'error':{'message':'No table','type':'NoSuchTableException','code':404}}"
+                            : form.contains("client_secret=right")
+                                    ? "{'access_token':'issued','token_type':'bearer'}"
+                                    : "{'error':'invalid_client'}";
+            exchange.sendResponseHeaders(answer.contains("404") ? 404 : answer.contains("error") ? 401 : 200, 0);
+            exchange.getResponseBody().write(Utils.utf8(answer.replace('\'', '"')));
+            exchange.close();
+        });
+        server.start();
+        try {
+            String url = "http://127.0.0.1:" + server.getAddress().getPort();
+            String check = create("outside") + " --check --catalog " + url + " --catalog-config ";
+            String tokens = "oauth2-server-uri=" + url + "/token";
+            assertThat(root.run(ExitCode.FAILED, check + file(tokens, "credential=app:wrong")))
+                    .contains("invalid_client")
+                    .doesNotContain("wrong");
+            root.run(check + file(tokens, "credential=app:right"));
+            assertThat(requests).contains("/v1/namespaces/millrace/tables/outside Bearer issued");
+        } finally {
+            server.stop(0);
+        }
     }
 
     @Test

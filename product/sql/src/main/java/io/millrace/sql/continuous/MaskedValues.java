@@ -34,6 +34,11 @@ final class MaskedValues {
 
     private static final CharMatcher LETTER = CharMatcher.forPredicate(Character::isLetter);
     private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
+    private static final Pattern FULL_NAME = Pattern.compile("\\p{L}{2,} \\p{L}{2,}");
+
+    /** Matches the number of a card, a phone or an account, but no time since 1970 and no round amount. */
+    private static final Pattern LONG_NUMBER = Pattern.compile("(?!1(?:\\d{3}){3,6}$)\\d{9,}(?<!0000)");
+
     private static final Pattern ESCAPES = Pattern.compile("(?:%[0-9a-f]{2})++");
 
     /** These words say nothing about a person, and often fill several fields of a record. */
@@ -163,6 +168,8 @@ final class MaskedValues {
     private static boolean isIdentifying(JsonLeaf secret) {
         String text = secret.text();
         return isAddress(secret)
+                || FULL_NAME.matcher(text).matches()
+                || LONG_NUMBER.matcher(text).matches()
                 || (secret.isText()
                         && text.length() >= IDENTIFYING_LENGTH_MIN
                         && text.chars().anyMatch(c -> c == ' ' || Character.isDigit(c))

@@ -108,6 +108,22 @@ class EvaluatorsTest {
     }
 
     @Test
+    void maskCoversLongNumbersAndShortNamesWithinOtherFields() {
+        String mask = "SELECT * REPLACE (struct_update(value, a := 'x') AS value) FROM t";
+        for (String leak : List.of(
+                "{'a':4111111111111111,'b':'paid with 4111111111111111'}",
+                "{'a':4111111111111111,'b':4111111111111111}",
+                "{'a':4155550123,'b':'+14155550123'}",
+                "{'a':'Ann Lee','b':'Dear Ann Lee,'}")) {
+            assertThatThrownBy(() -> run(mask, records(leak)), leak).hasMessageContaining("value.b has the same value");
+        }
+        for (String number : List.of("1799176041", "1799176041588", "1799176041588123", "250000000", "12345678")) {
+            assertThat(run(mask, records("{'a':" + number + ",'b':" + number + "}")))
+                    .hasSize(1);
+        }
+    }
+
+    @Test
     void maskingKeepsTombstones() {
         for (String mask : List.of(
                 "* REPLACE (struct_update(value, e := upper(value.e)) AS value)",

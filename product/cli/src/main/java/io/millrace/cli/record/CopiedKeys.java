@@ -62,8 +62,8 @@ final class CopiedKeys {
             if (file == null) {
                 throw CliException.usage(
                         "A pipe cannot be checked for a key that comes from two partitions. " + need.get()
-                                + " Save the input in a file, and name it with --file. Or add --keep-partitions for the partition"
-                                + " numbers of the originals.");
+                                + " Save the input in a file, and name it with --file. If the topic is empty and has as many"
+                                + " partitions as the source, you can add --keep-partitions instead.");
             }
             file.refuseSplitKeys(need.get());
         }

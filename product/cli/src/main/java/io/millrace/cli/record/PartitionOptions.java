@@ -131,8 +131,10 @@ final class PartitionOptions {
     }
 
     private static CliException refusal(String problem) {
-        return CliException.usage(problem + " Add --keep-partitions for the partition numbers of the originals, or"
-                + " --partitioner with murmur2 for Java's producers, crc32 for librdkafka's or fnv1a for Sarama's.");
+        return CliException.usage(
+                problem
+                        + " Add --partitioner with murmur2 for Java's producers, crc32 for librdkafka's or fnv1a for Sarama's."
+                        + " If the topic has as many partitions as the source, and the same producers, you can add --keep-partitions instead.");
     }
 
     /** Returns the record with the partition of its key, unless the producer or the user chooses that. May wait for the topic's metadata. */

@@ -393,7 +393,8 @@ class ReaderCommandsTest {
                 producer.send(new ProducerRecord<>("custom", 1, "k" + i, "v")).get();
             }
         }
-        assertThat(cluster.run(ExitCode.USAGE, "replay custom --into custom")).contains("--keep-partitions");
+        assertThat(cluster.run(ExitCode.USAGE, "replay custom --into custom"))
+                .contains("as many partitions as the source", "--keep-partitions");
         assertThat(cluster.run("replay custom --into custom --keep-partitions")).contains("Sent 16 records");
         assertThat(places("custom")).hasSize(16);
         String delete = "produce custom --key k1 --null-marker null --file " + file("null");

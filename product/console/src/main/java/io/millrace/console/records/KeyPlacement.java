@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /** Finds the partition in which the producers of a topic put a key. Reads the topic's latest keys once. For one request. */
 final class KeyPlacement implements FetchedBatches.Visitor {
     private static final int FETCH_BYTES = 16 << 10;
-    private static final String USE_REPLAY = " Use 'millrace replay' with --keep-partitions or --partitioner";
+    private static final String USE_REPLAY =
+            " Use 'millrace replay' with --partitioner, or with --keep-partitions if both topics have the same size and producers";
 
     private final ConsoleView view;
     private final TopicImage topic;

@@ -32,6 +32,8 @@ import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationDispatcher;
 import io.millrace.insight.activity.BrokerActivity;
 import io.millrace.insight.activity.VerifyOperation;
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.config.TeamRanges;
 import io.millrace.queues.redrive.CountDeadLettersOperation;
@@ -54,12 +56,28 @@ import io.millrace.storage.LogStore.RetentionHold;
 import io.millrace.teams.DescribeTeamsOperation;
 import io.millrace.teams.ExpireTransactionalIdsOperation;
 import io.millrace.teams.LocalTeamUse;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Lists Millrace's own operations, and gives each the parts of the broker that it uses. */
 final class OperationTable {
+    private static final Logger LOG = LoggerFactory.getLogger(OperationTable.class);
+
     private OperationTable() {}
+
+    /** Empty if the broker cannot tell, as after the failure of its first disk. The other brokers then identify the cluster. */
+    private static String place(BrokerConfig config, ClusterImage image, int brokerId) {
+        BrokerRegistration broker = image.brokers().get(brokerId);
+        try {
+            return broker == null ? "" : RemoteStorageSetup.place(config).id(broker);
+        } catch (IOException e) {
+            LOG.debug("Cannot identify the first data directory", e);
+            return "";
+        }
+    }
 
     static OperationDispatcher dispatcher(
             BrokerConfig config,
@@ -94,7 +112,8 @@ final class OperationTable {
         all.add(new DescribeLoginOperation(log));
         all.add(new DescribeMovesOperation(log));
         all.add(new DescribeRecordTimesOperation(log, metadata.config()));
-        all.add(new DescribeTablesOperation(log, metadata.config()));
+        all.add(new DescribeTablesOperation(
+                log, metadata.config(), image -> place(config, image, metadata.brokerId())));
         all.add(new DescribeTeamsOperation(log, metadata.teams()::teams, teams));
         all.add(new DescribeUserGroupsOperation(log, extensions.administrators()));
         all.add(new DiscardOperation(brokers.replication().replicas(), settings.deleteTopics()));

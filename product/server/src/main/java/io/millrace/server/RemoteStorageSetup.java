@@ -112,10 +112,13 @@ final class RemoteStorageSetup {
         if (location.isEmpty()) {
             return Optional.empty();
         }
-        var place = BrokerPlace.ofThisMachine(config.directories().getFirst().resolve(LogStore.LOCK_FILE));
-        var setup = new RemoteStorageSetup(location.get(), place, metadata, opened);
+        var setup = new RemoteStorageSetup(location.get(), place(config), metadata, opened);
         setup.followSettings(metadata);
         return Optional.of(setup);
+    }
+
+    static BrokerPlace place(BrokerConfig config) throws IOException {
+        return BrokerPlace.ofThisMachine(config.directories().getFirst().resolve(LogStore.LOCK_FILE));
     }
 
     /**

@@ -20,6 +20,12 @@ public final class TableKeys {
     /** The rows after the last commit of Millrace. Only a property. */
     public static final String ROWS = "millrace.rows";
 
+    /** The places of the brokers that the writer has seen last. Only a property. */
+    public static final String BROKERS = "millrace.brokers";
+
+    /** The same at the time when the present cluster took the files. Only a property. */
+    public static final String FIRST_BROKERS = "millrace.first-brokers";
+
     public static final String CLUSTER_ID = "millrace.cluster-id";
     public static final String TOPIC_ID = "millrace.topic-id";
     public static final String OFFSETS = "millrace.offsets";

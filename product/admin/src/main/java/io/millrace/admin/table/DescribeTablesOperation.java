@@ -12,12 +12,14 @@ import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.protocol.operation.OperationType;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Lists the tables of the topics that the caller may read. */
-public record DescribeTablesOperation(MetadataLog metadata, EffectiveConfig config)
+public record DescribeTablesOperation(
+        MetadataLog metadata, EffectiveConfig config, Function<ClusterImage, String> brokerPlace)
         implements Operation<TableList.Request, TableList> {
     @Override
     public OperationType<TableList.Request, TableList> type() {
@@ -67,7 +69,10 @@ public record DescribeTablesOperation(MetadataLog metadata, EffectiveConfig conf
                 && config.topicValues(image, request.topic())
                         .list(TopicConfig.CLEANUP_POLICY_CONFIG)
                         .contains(TopicConfig.CLEANUP_POLICY_COMPACT);
-        return CompletableFuture.completedFuture(
-                new TableList(rows, metadata.clock().expiryMs(), isCompacted));
+        return CompletableFuture.completedFuture(new TableList(
+                rows,
+                metadata.clock().expiryMs(),
+                isCompacted,
+                request.topic().isEmpty() ? "" : brokerPlace.apply(image)));
     }
 }

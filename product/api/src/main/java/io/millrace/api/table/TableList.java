@@ -11,8 +11,9 @@ import java.util.Optional;
  *
  * @param nowMs the cluster's time for expiries
  * @param isCompacted whether the topic of the request is compacted. A user with only Read cannot get its configuration
+ * @param brokerPlace a hash of the machine and the data directory of the broker that answers a writer, or empty
  */
-public record TableList(List<Row> rows, long nowMs, boolean isCompacted) {
+public record TableList(List<Row> rows, long nowMs, boolean isCompacted, String brokerPlace) {
     public static final OperationType<Request, TableList> TYPE =
             OperationType.json("DescribeTables", Request.class, TableList.class);
 

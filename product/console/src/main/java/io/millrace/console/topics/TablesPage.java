@@ -23,7 +23,7 @@ public record TablesPage(ConsoleView view) {
     public List<TableSummary> entries() throws IOException {
         TableList all = view.operations()
                 .find(TableList.TYPE, new TableList.Request("", ""))
-                .orElse(new TableList(List.of(), 0, false));
+                .orElse(new TableList(List.of(), 0, false, ""));
         List<LagRow> lags = all.rows().isEmpty()
                 ? List.of()
                 : view.report(ActivityQuery.Subject.LAG, "", LagRow.class).rows();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
 import com.google.common.net.InetAddresses;
+import io.millrace.metadata.BrokerRegistration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,13 @@ public record BrokerPlace(Path lockFile, String hostName, boolean isContainer) {
     }
 
     /** Returns a hash of the place. */
+    public String id(BrokerRegistration broker) throws IOException {
+        return id(broker.endpoints().stream()
+                .findFirst()
+                .map(endpoint -> endpoint.host())
+                .orElse(""));
+    }
+
     String id(String advertisedHost) throws IOException {
         Path file = lockFile.toRealPath();
         boolean hasInodes = file.getFileSystem().supportedFileAttributeViews().contains("unix");

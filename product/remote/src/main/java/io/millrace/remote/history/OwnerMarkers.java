@@ -176,11 +176,7 @@ public final class OwnerMarkers implements FolderOwnership {
     }
 
     private String key(ClusterImage image) throws IOException {
-        String advertisedHost = registration(image).endpoints().stream()
-                .findFirst()
-                .map(endpoint -> endpoint.host())
-                .orElse("");
-        return prefix(image) + brokerId + '-' + place.id(advertisedHost);
+        return prefix(image) + brokerId + '-' + place.id(registration(image));
     }
 
     private static String id(String key) {

@@ -2,6 +2,7 @@ package io.millrace.tables.catalog;
 
 import io.millrace.metadata.state.StoredTable;
 import io.millrace.tables.TableException;
+import io.millrace.tables.TableKeys;
 import io.millrace.tables.file.TableFiles;
 import java.util.Map;
 import java.util.Optional;
@@ -52,10 +53,15 @@ public final class ClusterCatalog implements TableCatalog {
                                     : ", in the catalogue " + known.place().catalog())
                             + ". Give the options with which it was created, or choose another name.");
                 });
-        if (current().isPresent() && text(OWNER).isPresent()) {
-            requireOwner(); // the new owner may have deleted the metadata file that this cluster knows
+        Optional<String> owner = current().flatMap(_ -> text(OWNER));
+        if (owner.isPresent() && !clusterOf(owner.get()).equals(clusterId)) {
+            throw notOwner(owner); // the new owner may have deleted the metadata file that this cluster knows
         }
-        return current().or(() -> text(LATEST)).map(this::read);
+        Optional<TableMetadata> table = current().or(() -> text(LATEST)).map(this::read);
+        if (owner.isPresent()) {
+            requireOwner(table.orElseThrow());
+        }
+        return table;
     }
 
     private Optional<String> current() {
@@ -83,21 +89,25 @@ public final class ClusterCatalog implements TableCatalog {
         return store(Optional.of(base.metadataFileLocation()), changed);
     }
 
-    private TableMetadata store(Optional<String> base, TableMetadata changed) {
+    private TableMetadata store(Optional<String> base, TableMetadata draft) {
+        TableMetadata changed = draft;
         if (current().isEmpty()) {
+            changed = TableMetadata.buildFrom(draft)
+                    .setProperties(Map.of(TableKeys.FIRST_BROKERS, draft.property(TableKeys.BROKERS, "")))
+                    .build();
             entry.reserve(place);
-            files.put(OWNER, Utils.utf8(clusterId + '\n'));
+            files.put(OWNER, Utils.utf8(ownerOf(changed) + '\n'));
         }
         if (!base.equals(current().or(() -> text(LATEST)))) {
             throw new CommitFailedException("Another process has changed the table %s", entry.name());
         }
-        requireOwner();
+        requireOwner(changed);
         String key = "metadata/" + TableFiles.ownName(changed, UUID.randomUUID()) + ".metadata.json";
         String json = TableMetadataParser.toJson(changed);
         files.put(key, Utils.utf8(json));
         entry.point(place, files.url(key), ServedMetadata.of(json), changed);
         files.put(LATEST, Utils.utf8(files.url(key) + '\n'));
-        requireOwner();
+        requireOwner(changed);
         cached = TableMetadata.buildFrom(changed)
                 .withMetadataLocation(files.url(key))
                 .discardChanges()
@@ -105,15 +115,30 @@ public final class ClusterCatalog implements TableCatalog {
         return cached;
     }
 
-    private void requireOwner() {
+    /** The brokers distinguish a cluster from its copy, which has the same id. */
+    private String ownerOf(TableMetadata table) {
+        return (clusterId + '\n' + table.property(TableKeys.FIRST_BROKERS, "")).strip();
+    }
+
+    private static String clusterOf(String owner) {
+        return owner.lines().findFirst().orElse("");
+    }
+
+    private void requireOwner(TableMetadata table) {
         Optional<String> owner = text(OWNER);
-        if (!owner.equals(Optional.of(clusterId))) {
-            throw TableException.stopped(owner.map(other -> "The cluster " + other + " has taken over the files in ")
-                            .orElse("The file " + OWNER + " is missing in ")
-                    + place.location() + ". To write the table from this cluster, run 'millrace table delete "
-                    + entry.name()
-                    + "', which keeps the files, and create it again.");
+        if (!owner.equals(Optional.of(ownerOf(table)))) {
+            throw notOwner(owner);
         }
+    }
+
+    private TableException notOwner(Optional<String> owner) {
+        return TableException.stopped(owner.map(ClusterCatalog::clusterOf)
+                        .map(other -> (other.equals(clusterId) ? "A copy of this cluster" : "The cluster " + other)
+                                + " has taken over the files in ")
+                        .orElse("The file " + OWNER + " is missing in ")
+                + place.location() + ". To write the table from this cluster, run 'millrace table delete "
+                + entry.name()
+                + "', which keeps the files, and create it again.");
     }
 
     @Override

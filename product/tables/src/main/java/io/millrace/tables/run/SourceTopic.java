@@ -9,6 +9,7 @@ import io.millrace.sql.FetchedRanges;
 import io.millrace.sql.RecordSource;
 import io.millrace.sql.continuous.ContinuousClients;
 import io.millrace.tables.TableException;
+import io.millrace.tables.commit.SourceBrokers;
 import io.millrace.tables.commit.StartRules;
 import io.millrace.tables.commit.TableProgress;
 import java.time.Duration;
@@ -17,7 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Asks the cluster about the topic of a table. */
@@ -25,7 +28,13 @@ record SourceTopic(ContinuousClients clients, TableSpec spec) {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
     /** @param nowMs a time that this machine and the cluster have both reached */
-    record State(String clusterId, String topicId, List<TopicPartition> partitions, boolean isCompacted, long nowMs) {}
+    record State(
+            String clusterId,
+            String topicId,
+            List<TopicPartition> partitions,
+            boolean isCompacted,
+            long nowMs,
+            SourceBrokers brokers) {}
 
     /** @throws TableException if the topic is missing, or needs the user's consent */
     State describe() {
@@ -53,7 +62,31 @@ record SourceTopic(ContinuousClients clients, TableSpec spec) {
                         .map(each -> new TopicPartition(spec.topic(), each.partition()))
                         .toList(),
                 answer.isCompacted(),
-                Math.min(answer.nowMs(), System.currentTimeMillis()));
+                Math.min(answer.nowMs(), System.currentTimeMillis()),
+                brokers());
+    }
+
+    /** Leaves out brokers that are down, as long as one answers. */
+    private SourceBrokers brokers() {
+        Map<String, String> places = new HashMap<>();
+        RetriableException failure = null;
+        for (Node node : AdminResponses.await(clients.admin().describeCluster().nodes())) {
+            try {
+                String place = ((ClusterAdmin) clients.admin())
+                        .at(node)
+                        .call(TableList.TYPE, new TableList.Request(spec.name(), spec.topic()))
+                        .brokerPlace();
+                if (!place.isEmpty()) {
+                    places.put(node.idString(), place);
+                }
+            } catch (RetriableException e) {
+                failure = e;
+            }
+        }
+        if (places.isEmpty() && failure != null) {
+            throw failure;
+        }
+        return new SourceBrokers(places);
     }
 
     /** Reads the ranges of the partitions, and the last records that the table has of them. */

@@ -3,6 +3,7 @@ package io.millrace.tables.run;
 import com.google.common.base.Throwables;
 import io.millrace.client.AdminResponses;
 import io.millrace.formats.RecordDecoding;
+import io.millrace.metadata.state.StoredTable;
 import io.millrace.sql.Engine;
 import io.millrace.sql.QueryException;
 import io.millrace.sql.continuous.ContinuousClients;
@@ -12,10 +13,12 @@ import io.millrace.sql.continuous.Pipeline;
 import io.millrace.sql.continuous.RowQuery;
 import io.millrace.system.Backoff;
 import io.millrace.tables.TableException;
+import io.millrace.tables.TableKeys;
 import io.millrace.tables.catalog.CatalogEntry;
 import io.millrace.tables.catalog.TableCatalog;
 import io.millrace.tables.column.RecordColumns;
 import io.millrace.tables.column.RowEncoder;
+import io.millrace.tables.commit.SourceBrokers;
 import io.millrace.tables.commit.StartRules;
 import io.millrace.tables.commit.TableCommits;
 import io.millrace.tables.commit.TableProgress;
@@ -178,6 +181,7 @@ public final class TableWriter {
         Optional<TableMetadata> table = commits.load();
         table.ifPresent(found -> {
             spec.requireFitting(found);
+            requireSameBrokers(found, topic.brokers());
             spec.columns().forEach(new RowEncoder(found.schema(), found.lastColumnId())::choose);
             if (TableProgress.mayBeRolledBack(found) && !acceptsLoss) {
                 throw TableException.stopped(
@@ -192,11 +196,22 @@ public final class TableWriter {
         return rules;
     }
 
+    /** A cluster without an entry has been asked to take the table over. A clone has only inherited its entry. */
+    private void requireSameBrokers(TableMetadata table, SourceBrokers present) {
+        if (SourceBrokers.of(table).areAllReplacedBy(present)
+                && entry.refresh().filter(StoredTable::hasCommit).isPresent()) {
+            throw TableException.stopped("Other brokers have written the table in " + table.location()
+                    + ", as happens if this cluster runs on copied or moved data directories. If it is a copy, create a table"
+                    + " with another name. If the original never runs again, run 'millrace table delete " + spec.name()
+                    + "', which keeps the files, and create the table again with that --location.");
+        }
+    }
+
     /** Returns true at the end of a run that has one. Returns false after a stop, and if the topic has changed. */
     private boolean follow(LetterProducer letters, boolean isOnce, boolean acceptsLoss) {
         SourceTopic.State topic = source.describe();
         StartRules rules = start(topic, acceptsLoss);
-        claim(rules, isOnce, acceptsLoss);
+        claim(rules, topic.brokers(), isOnce, acceptsLoss);
         Map<Integer, TableProgress.Mark> marks =
                 new HashMap<>(commits.progress().marks());
         rules.starts().forEach((partition, offset) -> marks.putIfAbsent(partition, TableProgress.Mark.at(offset)));
@@ -220,9 +235,11 @@ public final class TableWriter {
                 SourceTopic.State now = isStopped() ? topic : source.describe();
                 if (isStopped()
                         || !now.topicId().equals(topic.topicId())
-                        || !now.clusterId().equals(topic.clusterId())) {
+                        || !now.clusterId().equals(topic.clusterId())
+                        || SourceBrokers.of(commits.current()).areAllReplacedBy(now.brokers())) {
                     return false;
                 }
+                remember(now.brokers());
                 if (batch.hasAdvanced()) {
                     batch.commit(letters::flush);
                     marks.putAll(batch.marks());
@@ -241,14 +258,29 @@ public final class TableWriter {
         }
     }
 
-    private void claim(StartRules rules, boolean isOnce, boolean acceptsLoss) {
+    private void remember(SourceBrokers present) {
+        SourceBrokers known = SourceBrokers.of(commits.current());
+        SourceBrokers next = known.followedBy(present);
+        if (!next.equals(known)) {
+            commits.commit(table ->
+                    table.updateProperties().set(TableKeys.BROKERS, next.text()).commit());
+        }
+    }
+
+    private void claim(StartRules rules, SourceBrokers brokers, boolean isOnce, boolean acceptsLoss) {
         boolean isFirst = !commits.hasClaimed();
         if (!commits.exists()) {
             Schema schema = RecordColumns.schema();
+            Map<String, String> first = new HashMap<>(spec.firstProperties());
+            first.put(TableKeys.BROKERS, brokers.text());
             commits.create(
-                    schema, spec.partitioning().orElse(TimePartitioning.DAY).spec(schema), spec.firstProperties());
+                    schema, spec.partitioning().orElse(TimePartitioning.DAY).spec(schema), first);
         }
-        commits.claim(rules.resume(TableProgress.of(commits.current()), acceptsLoss), spec.properties(isOnce));
+        Map<String, String> properties = new HashMap<>(spec.properties(isOnce));
+        properties.put(
+                TableKeys.BROKERS,
+                SourceBrokers.of(commits.current()).followedBy(brokers).text());
+        commits.claim(rules.resume(TableProgress.of(commits.current()), acceptsLoss), properties);
         if (isFirst) {
             tools.user()
                     .accept("Writing '" + spec.topic() + "' into the table " + spec.name() + " in "

@@ -240,7 +240,8 @@ final class TestTable {
                             present.map(table -> new TableList.Row("t", table)).stream()
                                     .toList(),
                             0,
-                            false)));
+                            false,
+                            "")));
         }
         StoredTable next = TableCommit.TYPE.request().decode(call.body()).table();
         boolean isStored = next.replaces().equals(present.map(StoredTable::id).orElse(""));

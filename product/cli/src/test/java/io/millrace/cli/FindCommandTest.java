@@ -353,6 +353,25 @@ class FindCommandTest {
     }
 
     @Test
+    void findsAJsonKeyAsItWasPrintedAlsoWithFilters() {
+        commands.run("topic create spelled");
+        try (var producer = producer(Map.of())) {
+            for (int i = 0; i < 300; i++) {
+                for (String key : List.of("{\"shop\": \"nl\", \"id\": %d}", "Struct{id=%d}", "[\"nl\", %d]")) {
+                    var _ = producer.send(new ProducerRecord<>("spelled", Utils.utf8(key.formatted(i)), new byte[500]));
+                }
+            }
+        }
+        assertThat(commands.run(ExitCode.NOT_FOUND, "find --topic spelled --key other"))
+                .contains("Not found");
+
+        for (String key : List.of("{\"shop\":\"nl\",\"id\":7}", "7", "[\"nl\",7]")) {
+            assertThat(commands.run("find --topic spelled --key " + key)).contains("Found 1 record");
+        }
+        assertThat(commands.run("find --topic spelled", "\"id\":7}")).contains("Found 1 record");
+    }
+
+    @Test
     void findsKeysAndTextInEachFormat() throws IOException {
         String order = "{\"type\":\"record\",\"name\":\"O\",\"fields\":[{\"name\":\"id\",\"type\":\"long\"}]}";
         commands.run("schema register fmt.avro-key " + file(order));

@@ -1,12 +1,21 @@
 package io.millrace.formats;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
+import io.millrace.formats.schema.BoundedJsonFactory;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,6 +35,11 @@ public final class KeySearch {
     /** The fields of Kafka Connect's JsonConverter with schemas. */
     private static final Set<String> ENVELOPE = Set.of("schema", "payload");
 
+    /** Kafka Connect's StringConverter writes a key with fields in this way. */
+    private static final ByteBuffer STRUCT_START = ByteBuffer.wrap(Utils.utf8("Struct{"));
+
+    private static final Pattern ONE_FIELD_STRUCT = Pattern.compile("^Struct\\{[^=]+=([^=]*)}\\z");
+
     private static final long THREE_BYTE_NUMBERS = 1 << 24;
 
     private final List<ByteBuffer> forms;
@@ -44,9 +58,12 @@ public final class KeySearch {
         return new KeySearch(key);
     }
 
-    /** Also finds the key without the space that was pasted around it. */
+    /** Also finds the key without the space that was pasted around it, and a UUID in either case. */
     public static KeySearch typed(String key) {
-        return new KeySearch(key, TextSearch.withoutPadding(key));
+        String text = TextSearch.withoutPadding(key);
+        return UUID_TEXT.matcher(text).matches()
+                ? new KeySearch(key, text, text.toLowerCase(Locale.ROOT), text.toUpperCase(Locale.ROOT))
+                : new KeySearch(key, text);
     }
 
     private static Stream<byte[]> formsOf(String text) {
@@ -59,6 +76,10 @@ public final class KeySearch {
             }
         } else if (UUID_TEXT.matcher(text).matches()) {
             forms.add(HexFormat.of().parseHex(text.replace("-", "")));
+        } else if (text.startsWith("{") || text.startsWith("[")) {
+            JsonContent.readExact(Utils.utf8(text))
+                    .flatMap(KeySearch::normalJson)
+                    .ifPresent(json -> forms.add(Utils.utf8(json)));
         }
         return forms.stream();
     }
@@ -73,36 +94,65 @@ public final class KeySearch {
         return mayFitInThreeBytes;
     }
 
-    /** The bytes that a matching key, or its {@link #content}, has. */
+    /** The bytes that a matching key, or one of its {@link #contents}, has. */
     public List<ByteBuffer> forms() {
         return forms;
     }
 
     public boolean matches(@Nullable ByteBuffer key) {
-        if (key == null) {
-            return false;
-        }
-        ByteBuffer content = content(key);
-        return forms.contains(key) || (content != null && forms.contains(content));
+        return key != null && (forms.contains(key) || !Collections.disjoint(forms, contents(key)));
     }
 
-    /** Returns false if no key that starts with this byte has a {@link #content}. */
-    public static boolean mayHaveContent(byte first) {
-        return first == '"' || first == '{';
+    /** Returns false if a key within a buffer has no {@link #contents}. */
+    public static boolean mayHaveContents(ByteBuffer bytes, int at, int length) {
+        byte first = length == 0 ? 0 : bytes.get(at);
+        return first == '"'
+                || first == '{'
+                || first == '['
+                || (first == STRUCT_START.get(0)
+                        && length > STRUCT_START.limit()
+                        && bytes.slice(at, STRUCT_START.limit()).equals(STRUCT_START));
     }
 
-    /** Returns the text of a JSON string, or of the only field of a JSON object. Null for any other key. */
-    public static @Nullable ByteBuffer content(ByteBuffer key) {
-        if (!key.hasRemaining() || key.remaining() > DECODED_BYTES_MAX || !mayHaveContent(key.get(key.position()))) {
-            return null;
+    /** Returns the other texts that a key stands for: its JSON in one spelling, and the content of its quotes, envelope or only field. */
+    public static List<ByteBuffer> contents(ByteBuffer key) {
+        if (key.remaining() > DECODED_BYTES_MAX || !mayHaveContents(key, key.position(), key.remaining())) {
+            return List.of();
         }
-        Object content = JsonContent.readExact(Utils.toArray(key.duplicate())).orElse(null);
-        while (content instanceof Map<?, ?> object
-                && (object.size() == 1 || object.keySet().equals(ENVELOPE))) {
-            content = object.size() == 1 ? object.values().iterator().next() : object.get("payload");
-        }
-        return content instanceof String || content instanceof Number
-                ? ByteBuffer.wrap(Utils.utf8(content.toString()))
+        byte[] bytes = Utils.toArray(key.duplicate());
+        Stream<String> texts = bytes[0] == STRUCT_START.get(0)
+                ? ONE_FIELD_STRUCT.matcher(Utils.utf8(bytes)).results().map(struct -> struct.group(1))
+                : JsonContent.readExact(bytes).stream()
+                        .flatMap(whole -> Stream.of(whole, unwrapped(whole)))
+                        .distinct()
+                        .flatMap(content -> content instanceof String || content instanceof Number
+                                ? Stream.of(content.toString())
+                                : normalJson(content).stream());
+        return texts.map(text -> ByteBuffer.wrap(Utils.utf8(text))).toList();
+    }
+
+    private static Object unwrapped(Object json) {
+        Object inner = json instanceof Map<?, ?> object
+                        && (object.size() == 1 || object.keySet().equals(ENVELOPE))
+                ? object.size() == 1 ? object.values().iterator().next() : object.get("payload")
                 : null;
+        return inner == null ? json : unwrapped(inner);
+    }
+
+    /** Writes an object or array without spaces, and with sorted fields. Empty for any other value. */
+    private static Optional<String> normalJson(Object json) {
+        try {
+            return json instanceof Map || json instanceof List
+                    ? Optional.of(NormalJson.WRITER.writeValueAsString(json))
+                    : Optional.empty();
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException("Cannot write a key as JSON", e);
+        }
+    }
+
+    /** Loaded only when needed, because that slows down the start of a command. */
+    private static final class NormalJson {
+        static final ObjectWriter WRITER =
+                new JsonMapper(new BoundedJsonFactory()).writer(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
     }
 }

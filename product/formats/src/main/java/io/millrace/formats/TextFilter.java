@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds text in keys, values and headers. It decodes only those that are no plain text or have a chosen decoder, so that a search passes millions of
- * other records. It matches as {@link TextSearch#typed} does, and also finds a number or UUID that is a binary key. For one thread.
+ * other records. It matches as {@link TextSearch#typed} does, and also finds a number or UUID that is a whole binary key, value or header. For one thread.
  */
 public final class TextFilter {
     private static final int DECODED_CHARACTERS_MAX = 8 << 20;
@@ -41,6 +41,7 @@ public final class TextFilter {
         problem = null;
         boolean matches = isEmpty()
                 || (entry.hasKey() && asKey.forms().contains(entry.key()))
+                || (entry.hasValue() && asKey.forms().contains(entry.value()))
                 || isIn(RecordPart.VALUE, decoding.value(), entry.value(), entry)
                 || isIn(RecordPart.KEY, decoding.key(), entry.key(), entry)
                 || matches(entry.headers());
@@ -97,10 +98,14 @@ public final class TextFilter {
     private boolean matches(Header[] headers) {
         for (Header header : headers) {
             if (wanted.isIn(ByteBuffer.wrap(header.key().getBytes(StandardCharsets.UTF_8)))
-                    || (header.value() != null && wanted.isIn(ByteBuffer.wrap(header.value())))) {
+                    || (header.value() != null && isInHeader(ByteBuffer.wrap(header.value())))) {
                 return true;
             }
         }
         return false;
+    }
+
+    private boolean isInHeader(ByteBuffer value) {
+        return wanted.isIn(value) || asKey.forms().contains(value);
     }
 }

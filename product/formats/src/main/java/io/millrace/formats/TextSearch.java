@@ -24,11 +24,21 @@ public final class TextSearch {
     /** White space, and the invisible characters that are copied with a text from a web page. */
     private static final Pattern PADDING = Pattern.compile("[\\s\\p{Z}\\u200b\\ufeff]");
 
-    private final boolean ignoresCase;
+    /** A quote before a colon or comma marks a piece of JSON. Commands print JSON without the spaces that its producer has written. */
+    private static final Pattern JSON_PIECE = Pattern.compile("\"\\s*[:,]");
+
+    private enum Escapes {
+        LITERAL,
+        RESOLVED,
+        /** JSON within a JSON string has several backslashes in each escape. */
+        NESTED
+    }
+
+    private final boolean isTyped;
     private final List<Needle> needles;
 
-    private TextSearch(Stream<String> spellings, boolean ignoresCase) {
-        this.ignoresCase = ignoresCase;
+    private TextSearch(Stream<String> spellings, boolean isTyped) {
+        this.isTyped = isTyped;
         this.needles = spellings
                 .filter(text -> !text.isEmpty())
                 .distinct()
@@ -41,7 +51,10 @@ public final class TextSearch {
         return new TextSearch(Stream.of(text), false);
     }
 
-    /** For a text that a person has typed or pasted. Ignores its case, the space around it, and how its accents are composed. */
+    /**
+     * For a text that a person has typed or pasted. Ignores its case, the space around it, how its accents are composed, and all spaces if it
+     * is a piece of JSON. Also finds it in JSON within a JSON string, and in Latin-1.
+     */
     public static TextSearch typed(String text) {
         return new TextSearch(
                 Stream.of(Normalizer.Form.NFC, Normalizer.Form.NFD)
@@ -70,8 +83,10 @@ public final class TextSearch {
             return false;
         }
         for (Needle needle : needles) {
-            var text = new Characters(bytes, false);
-            if (needle.isIn(text) || (text.hasBackslash && needle.isIn(new Characters(bytes, true)))) {
+            var text = new Characters(bytes, Escapes.LITERAL);
+            if (needle.isIn(text)
+                    || (text.hasBackslash && needle.isIn(new Characters(bytes, Escapes.RESOLVED)))
+                    || (isTyped && text.hasTwoBackslashes && needle.isIn(new Characters(bytes, Escapes.NESTED)))) {
                 return true;
             }
         }
@@ -79,9 +94,7 @@ public final class TextSearch {
     }
 
     private int folded(int character) {
-        return ignoresCase && character != INVALID
-                ? Character.toLowerCase(Character.toUpperCase(character))
-                : character;
+        return isTyped && character != INVALID ? Character.toLowerCase(Character.toUpperCase(character)) : character;
     }
 
     /** One spelling of the text, with the table of the Knuth-Morris-Pratt algorithm. */
@@ -94,10 +107,14 @@ public final class TextSearch {
         /** The ASCII characters that can neither start a match nor an escape. */
         private final boolean[] skipped = new boolean[ASCII];
 
+        private final boolean ignoresSpaces;
+
         Needle(String text) {
+            ignoresSpaces = isTyped && JSON_PIECE.matcher(text).find();
             wanted = text.codePoints()
+                    .filter(each -> !isIgnored(each))
                     .map(TextSearch.this::folded)
-                    .flatMap(each -> ignoresCase && each == SHARP_S ? IntStream.of('s', 's') : IntStream.of(each))
+                    .flatMap(each -> isTyped && each == SHARP_S ? IntStream.of('s', 's') : IntStream.of(each))
                     .toArray();
             fallback = new int[wanted.length + 1];
             for (int i = 1; i < wanted.length; i++) {
@@ -108,11 +125,17 @@ public final class TextSearch {
             }
         }
 
+        private boolean isIgnored(int character) {
+            return ignoresSpaces && (character == ' ' || character == '\n' || character == '\r' || character == '\t');
+        }
+
         boolean isIn(Characters text) {
             int matched = 0;
             while (matched < wanted.length && (matched == 0 ? text.skip(skipped) : text.hasNext())) {
                 int next = folded(text.next());
-                matched = ignoresCase && next == SHARP_S ? advance(advance(matched, 's'), 's') : advance(matched, next);
+                if (!isIgnored(next)) {
+                    matched = isTyped && next == SHARP_S ? advance(advance(matched, 's'), 's') : advance(matched, next);
+                }
             }
             return matched == wanted.length;
         }
@@ -130,15 +153,16 @@ public final class TextSearch {
     }
 
     /** Reads code points from bytes without copying them. */
-    private static final class Characters {
+    private final class Characters {
         private final ByteBuffer bytes;
-        private final boolean resolvesEscapes;
+        private final Escapes escapes;
         private int at;
         private boolean hasBackslash;
+        private boolean hasTwoBackslashes;
 
-        Characters(ByteBuffer bytes, boolean resolvesEscapes) {
+        Characters(ByteBuffer bytes, Escapes escapes) {
             this.bytes = bytes;
-            this.resolvesEscapes = resolvesEscapes;
+            this.escapes = escapes;
             this.at = bytes.position();
         }
 
@@ -163,9 +187,32 @@ public final class TextSearch {
             int first = bytes.get(at++);
             if (first == '\\') {
                 hasBackslash = true;
-                return resolvesEscapes && hasNext() ? escaped() : first;
+                hasTwoBackslashes |= hasNext() && bytes.get(at) == '\\';
+                at = lastBackslash(at - 1) + 1;
+                return escapes != Escapes.LITERAL && hasNext() ? escaped() : first;
             }
-            return first >= 0 ? first : multibyte(first & 0xff);
+            if (first >= 0) {
+                return first;
+            }
+            int second = at;
+            int character = multibyte(first & 0xff);
+            if (character != INVALID || !isTyped) {
+                return character;
+            }
+            at = second;
+            return first & 0xff; // its character in Latin-1
+        }
+
+        /** Passes the repeated backslashes of a nested escape that starts at this index. */
+        private int lastBackslash(int start) {
+            int last = start;
+            while (escapes == Escapes.NESTED
+                    && last + 1 < bytes.limit()
+                    && bytes.get(last) == '\\'
+                    && bytes.get(last + 1) == '\\') {
+                last++;
+            }
+            return last;
         }
 
         private int multibyte(int first) {
@@ -192,11 +239,12 @@ public final class TextSearch {
                 return '\\';
             }
             at += ESCAPE_BYTES - 1;
-            int low = unitAt(at);
+            int lowStart = lastBackslash(at);
+            int low = unitAt(lowStart);
             if (low == INVALID || !Character.isSurrogatePair((char) unit, (char) low)) {
                 return unit;
             }
-            at += ESCAPE_BYTES;
+            at = lowStart + ESCAPE_BYTES;
             return Character.toCodePoint((char) unit, (char) low);
         }
 

@@ -35,7 +35,14 @@ class TextSearchTest {
         😀; "\\ud83d\\ude00"; true; true
         C:\\new; C:\\new; true; true
         C:\\new; "C:\\\\new"; true; true
-        ü; \\\\u00fc; false; false
+        Müller; {"body":"{\\"name\\":\\"M\\\\u00fcller\\"}"}; true; false
+        😀; \\\\ud83d\\\\ude00; true; false
+        "n":"ü"; "{\\\\\\"n\\\\\\": \\\\\\"ü\\\\\\"}"; true; false
+        "id":4711; {"id": 4711}; true; false
+        "id": 4711, "n"; {"id" :\t4711,"n":1}; true; false
+        "id":4711; {"id": 4712}; false; false
+        4711; 47 11; false; false
+        10:30; 10: 30; false; false
         ü; \\u00f; false; false
         aab; aaab\\; true; true
         """)
@@ -59,6 +66,43 @@ class TextSearchTest {
         }
     }
 
+    @Test
+    void findsTypedTextInLatin1() {
+        var stored = ByteBuffer.wrap("André MÜLLER é°x".getBytes(StandardCharsets.ISO_8859_1));
+
+        assertThat(List.of("andré müller", "é°x"))
+                .allMatch(text -> TextSearch.typed(text).isIn(stored));
+        assertThat(TextSearch.typed("möller").isIn(stored)).isFalse();
+        assertThat(TextSearch.exact("André").isIn(stored)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+        {"shop":"nl","id":7}; {"shop": "nl", "id": 7}; true
+        {"shop": "nl", "id": 7}; {"id":7,"shop":"nl"}; true
+        {"shop":"ü","id":7}; {"schema":{},"payload":{"shop":"\\u00fc","id":7}}; true
+        {"id": 7}; {"id":7}; true
+        ["nl",7,null]; ["nl", 7, null]; true
+        ["nl",7]; [7,"nl"]; false
+        {"id":7}; {"line":7}; false
+        {"id":7}; 7; false
+        {"shop":"n l","id":7}; {"shop":"nl","id":7}; false
+        {"id":7; {"id":7; true
+        """)
+    void jsonKeyMatchesInAnySpelling(String wanted, String key, boolean matches) {
+        assertThat(KeySearch.exact(wanted).matches(bytes(key))).isEqualTo(matches);
+    }
+
+    @Test
+    void typedUuidMatchesInEitherCase() {
+        String lower = "4bf92f35-77b3-4da6-a3ce-929d0e0e4736";
+        String upper = "4BF92F35-77B3-4DA6-A3CE-929D0E0E4736";
+
+        assertThat(KeySearch.typed(lower).matches(bytes(upper))).isTrue();
+        assertThat(KeySearch.typed(upper).matches(bytes(lower))).isTrue();
+        assertThat(KeySearch.exact(upper).matches(bytes(lower))).isFalse();
+    }
+
     private static String text(Random random, int length) {
         return random.ints(length, 0, 5)
                 .mapToObj(i -> List.of("a", "a", "b", "ü", "€").get(i))
@@ -72,6 +116,11 @@ class TextSearchTest {
         {"id":4711}; true
         {"schema":{"type":"struct"},"payload":{"id":"4711"}}; true
         {"id":4711,"line":1}; false
+        Struct{id=4711}; true
+        Struct{id=4711,line=1}; false
+        Struct{line=1,id=4711}; false
+        S; false
+        {"id":null}; false
         47110; false
         04711; false
         {"id":4711; false

@@ -61,7 +61,7 @@ public final class KeyReader {
 
     /** Whether a key within a buffer stands only for its bytes, unless a header names its schema. */
     public static boolean isPlain(ByteBuffer bytes, int at, int length) {
-        return length == 0 || !(KeySearch.mayHaveContent(bytes.get(at)) || hasSchemaId(bytes, at, length));
+        return length == 0 || !(KeySearch.mayHaveContents(bytes, at, length) || hasSchemaId(bytes, at, length));
     }
 
     private static boolean hasSchemaId(ByteBuffer bytes, int at, int length) {
@@ -122,7 +122,7 @@ public final class KeyReader {
 
     private static void add(ByteBuffer text, List<ByteBuffer> texts) {
         texts.add(text);
-        Optional.ofNullable(KeySearch.content(text)).ifPresent(texts::add);
+        texts.addAll(KeySearch.contents(text));
     }
 
     /** Whether this user gets the same schemas for these ids now. A registry can give a deleted id to another schema. */

@@ -16,6 +16,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -63,6 +65,24 @@ class RecordCriteriaTest {
                     .map(schemas -> outcome(RecordCriteria.of(query, schemas), entry))
                     .as("%s", query)
                     .containsOnly(ifUnreadable);
+        }
+    }
+
+    @Test
+    void findsANumberThatIsABinaryValueOrHeader() {
+        byte[] number = Longs.toByteArray(4711);
+        var header = new SimpleRecord(0, new byte[0], new byte[0], new Header[] {new RecordHeader("order", number)});
+        List<Record> entries = List.of(
+                entry(new byte[] {'k'}, number),
+                MemoryRecords.withRecords(Compression.NONE, header)
+                        .records()
+                        .iterator()
+                        .next());
+
+        for (Record entry : entries) {
+            assertThat(Stream.of("4711", "4712"))
+                    .map(text -> outcome(RecordCriteria.of(query(text, ""), schemas(MISSING, 0)), entry))
+                    .containsExactly("match", "other");
         }
     }
 

@@ -1,15 +1,19 @@
 package io.millrace.console.records;
 
+import com.google.common.primitives.Bytes;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleView;
+import io.millrace.formats.ByteText;
 import io.millrace.formats.CopyPlacement;
 import io.millrace.formats.KeyPartitioner;
 import io.millrace.formats.KeySample;
+import io.millrace.formats.TextSearch;
 import io.millrace.insight.lag.LeaderLogs.Range;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.LeaderClient;
 import io.millrace.protocol.records.FetchedBatches;
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -33,8 +37,23 @@ final class KeyPlacement implements FetchedBatches.Visitor {
     private final ConsoleView view;
     private final TopicImage topic;
     private final Set<KeySample.Key> keys = new HashSet<>();
+    private final Set<Spelling> spellings = EnumSet.noneOf(Spelling.class);
     private boolean isSampled;
     private @Nullable CopyPlacement copies;
+
+    private enum Spelling {
+        BINARY,
+        PADDED,
+        PLAIN;
+
+        static Spelling of(byte[] key) {
+            if (!ByteText.isUtf8(key) || Bytes.contains(key, (byte) 0)) {
+                return BINARY;
+            }
+            String text = Utils.utf8(key);
+            return TextSearch.withoutPadding(text).equals(text) ? PLAIN : PADDED;
+        }
+    }
 
     KeyPlacement(ConsoleView view, TopicImage topic) {
         this.view = view;
@@ -43,6 +62,9 @@ final class KeyPlacement implements FetchedBatches.Visitor {
 
     /** @param isTombstone true if the record has no value, so that it deletes its key only in the same partition */
     int partition(byte[] key, boolean isTombstone) throws ConsoleException, IOException {
+        if (isTombstone) {
+            requireSpellingOfTopic(Spelling.of(key));
+        }
         Optional<KeyPartitioner> found = latestKeys().partitionerByKey().map(byKey -> byKey.apply(key));
         if (isTombstone && found.isEmpty()) {
             throw new ConsoleException("The latest keys of " + topic.name()
@@ -51,6 +73,26 @@ final class KeyPlacement implements FetchedBatches.Visitor {
         }
         return found.orElse(KeyPartitioner.MURMUR2)
                 .partition(key, topic.partitions().size());
+    }
+
+    /** A search for 4711 also finds a binary integer, and ignores a pasted space. Compaction compares bytes. */
+    private void requireSpellingOfTopic(Spelling entered) throws ConsoleException, IOException {
+        sampleOnce();
+        if (entered == Spelling.BINARY || spellings.contains(entered)) {
+            return;
+        }
+        String ifIntended = " If the key is exactly this text, enter its partition";
+        if (spellings.equals(Set.of(Spelling.BINARY))) {
+            throw new ConsoleException("The latest keys of " + topic.name()
+                    + " are binary, so a tombstone with a text as its key would delete none of them. Enter their key subject."
+                    + " Without one, copy keyBase64 from 'millrace find --key KEY --json', and run:"
+                    + " echo '{\"keyBase64\":\"...\",\"value\":null}' | millrace produce " + topic.name()
+                    + " --format json." + ifIntended);
+        }
+        if (entered == Spelling.PADDED && !spellings.isEmpty()) {
+            throw new ConsoleException("The key starts or ends with a space, unlike the latest keys of " + topic.name()
+                    + ", so the tombstone could miss its key. Remove the space." + ifIntended);
+        }
     }
 
     /** Places a record that was read from a topic, so that its key must stay with the other records of that key. */
@@ -79,12 +121,18 @@ final class KeyPlacement implements FetchedBatches.Visitor {
 
     private KeySample latestKeys() throws IOException {
         int count = topic.partitions().size();
-        // A writer needs no permission to read, and then writes as Java's producer does.
-        if (!isSampled && count > 1 && isReadable()) {
+        if (count > 1) {
+            sampleOnce();
+        }
+        return new KeySample(count, count > 1 ? keys : Set.of());
+    }
+
+    /** A writer needs no permission to read, and then writes as Java's producer does. */
+    private void sampleOnce() throws IOException {
+        if (!isSampled && isReadable()) {
             sample();
         }
         isSampled = true;
-        return new KeySample(count, keys);
     }
 
     private void sample() throws IOException {
@@ -112,7 +160,11 @@ final class KeyPlacement implements FetchedBatches.Visitor {
 
     @Override
     public boolean visit(int partition, Record entry) {
-        KeySample.Key.find(partition, Utils.toNullableArray(entry.key())).ifPresent(keys::add);
+        byte[] key = Utils.toNullableArray(entry.key());
+        KeySample.Key.find(partition, key).ifPresent(keys::add);
+        if (key != null && entry.hasValue()) { // an earlier tombstone can have missed its key too
+            spellings.add(Spelling.of(key));
+        }
         return true;
     }
 

@@ -306,8 +306,28 @@ abstract class ConsoleJobChecks {
         }
         browser.open(address + "messages/" + topic);
         browser.press("Produce record");
-        browser.enter("Key (empty: none)", "user-3");
+        browser.enter("Key (empty: none)", "user-3 ");
         browser.click("[name=tombstone]");
+        browser.press("Produce");
+        browser.awaitText("Remove the space");
+        browser.enter("Key (empty: none)", "user-3");
+        browser.press("Produce");
+        browser.awaitText("Written to partition 0 at offset 1");
+    }
+
+    @Test
+    void refusesATextAsTheKeyOfATombstoneAmongBinaryKeys() {
+        String topic = clients.createTopic("numbered", 1, Map.of("cleanup.policy", "compact"));
+        try (var producer = clients.producer()) {
+            var _ = producer.send(new ProducerRecord<>(topic, "\0\0\0\7", "the integer 7"));
+        }
+        browser.open(address + "messages/" + topic);
+        browser.press("Produce record");
+        browser.enter("Key (empty: none)", "7");
+        browser.click("[name=tombstone]");
+        browser.press("Produce");
+        browser.awaitText("would delete none of them");
+        browser.enter("Partition", "0");
         browser.press("Produce");
         browser.awaitText("Written to partition 0 at offset 1");
     }

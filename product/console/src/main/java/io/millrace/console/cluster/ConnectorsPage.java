@@ -46,6 +46,8 @@ public record ConnectorsPage(ConsoleView view) {
 
     public JsonObject validate(ConsoleRequest request) throws ConsoleException {
         view.requireOnCluster(AclOperation.ALTER);
+        // The workers would report the hidden values of a connector that was changed or deleted, instead of that cause.
+        requireUnchanged(request);
         var asked = new ConnectorValidation.Request(request.text("workers"), request.texts("config"));
         return new JsonObject()
                 .put(
@@ -98,10 +100,14 @@ public record ConnectorsPage(ConsoleView view) {
         return found;
     }
 
-    private JsonObject send(ConsoleRequest request, String action, Map<String, String> config) throws ConsoleException {
+    private void requireUnchanged(ConsoleRequest request) throws ConsoleException {
         if (request.find(Basis.FIELD).isPresent()) {
             var _ = unchanged(request);
         }
+    }
+
+    private JsonObject send(ConsoleRequest request, String action, Map<String, String> config) throws ConsoleException {
+        requireUnchanged(request);
         var change = new ConnectorChange(request.text("workers"), request.text("name"), action, config);
         view.operations().call(ConnectorChange.TYPE, change);
         return new JsonObject();

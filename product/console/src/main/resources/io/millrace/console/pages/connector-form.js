@@ -80,11 +80,11 @@ function settingList(draft) {
   return { content: [field('Find or add a setting', search), rows], draw, showAll };
 }
 
-/** Asks the workers about the settings of a draft, and shows their answers. @param {Draft} draft @param {HTMLSelectElement} workers */
-function checks(draft, workers) {
+/** Asks the workers about the settings of a draft, and shows their answers. @param {Draft} draft @param {HTMLSelectElement} workers @param {string} [basis] */
+function checks(draft, workers, basis) {
   const list = settingList(draft);
   const outcome = h('div', { role: 'status' });
-  const request = () => ({ workers: workers.value, config: Object.fromEntries(draft.config) });
+  const request = () => ({ workers: workers.value, config: Object.fromEntries(draft.config), name: draft.config.get('name'), basis });
   let describedClass = '';
 
   /** @param {ConnectorSetting[]} settings */
@@ -132,7 +132,7 @@ function openForm(groups, existing, basis) {
   const draft = { config: new Map(Object.entries(existing?.config ?? {})), settings: new Map(), isNew: !existing };
   const workers = select({}, Object.fromEntries(groups.map(group => [group, group])));
   const classes = select({ required: true }, {});
-  const { settings, outcome, request, describe, validate, showFailure } = checks(draft, workers);
+  const { settings, outcome, request, describe, validate, showFailure } = checks(draft, workers, basis);
 
   /** @param {string[]} names */
   function offer(names) {
@@ -149,7 +149,7 @@ function openForm(groups, existing, basis) {
 
   async function save() {
     if (!await validate()) return;
-    await post(existing ? 'configure-connector' : 'create-connector', { ...request(), basis, name: draft.config.get('name') });
+    await post(existing ? 'configure-connector' : 'create-connector', request());
     opened.close();
   }
 

@@ -39,7 +39,6 @@ class StaleFormsTest {
             "produce",
             "create-topic",
             "add-acl",
-            "validate-connector",
             "undelete-topic");
 
     private static final String STALE = "this form was opened";

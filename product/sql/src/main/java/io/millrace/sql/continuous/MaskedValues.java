@@ -86,7 +86,7 @@ final class MaskedValues {
             for (String text : readings(field.text())) {
                 Stream.concat(masked.get(text).stream().limit(SEARCHED_MAX), searched.stream())
                         .filter(secret ->
-                                text.contains(secret.text()) && reveals(field, secret) && !named.contains(field.path()))
+                                has(field, text, secret) && reveals(field, secret) && !named.contains(field.path()))
                         .forEach(secret -> copies.put(field.text(), new Copy(secret, field)));
             }
         }
@@ -152,16 +152,39 @@ final class MaskedValues {
                 .toLowerCase(Locale.ROOT);
     }
 
-    /** Judges a field that has the masked value. Amounts and times recur by chance, so they count only under a related name. */
+    /** A name or a code must stand alone: 10.0.0.12 does not have 10.0.0.1. An encoded key or header can have any byte next to its texts. */
+    private static boolean has(JsonLeaf field, String text, JsonLeaf secret) {
+        String value = secret.text();
+        if (!text.contains(value)) {
+            return false;
+        }
+        return !isInValue(field)
+                || isAddress(secret)
+                || LONG_NUMBER.matcher(value).matches()
+                || text.equals(value)
+                || Pattern.compile("(?<![a-z0-9])" + Pattern.quote(value) + "(?![a-z0-9])")
+                        .matcher(text)
+                        .find();
+    }
+
+    private static boolean isInValue(JsonLeaf field) {
+        return field.path().getFirst().equals(RowEncoding.VALUE);
+    }
+
+    /** Judges a field that has the masked value. Words, amounts and times recur by chance, so they count only under a related name. */
     private static boolean reveals(JsonLeaf field, JsonLeaf secret) {
         String text = secret.text();
         if (field.path().equals(secret.path())) {
             return false;
         }
-        if (secret.isText() && LETTER.matchesAnyOf(text) && !DATE.matcher(text).lookingAt()) {
-            return text.length() >= WORD_LENGTH_MIN && !PLACEHOLDERS.contains(text);
+        if (isIdentifying(secret)) {
+            return true;
         }
-        return isIdentifying(secret) || (field.name().contains(secret.name()) && text.length() >= NUMBER_LENGTH_MIN);
+        boolean isRelated = field.name().contains(secret.name());
+        if (secret.isText() && LETTER.matchesAnyOf(text) && !DATE.matcher(text).lookingAt()) {
+            return (isRelated || !isInValue(field)) && text.length() >= WORD_LENGTH_MIN && !PLACEHOLDERS.contains(text);
+        }
+        return isRelated && text.length() >= NUMBER_LENGTH_MIN;
     }
 
     /** Addresses, full names and long codes identify someone. Single words, amounts and times also recur within unrelated texts. */
@@ -218,7 +241,7 @@ final class MaskedValues {
                         + SchemaJson.excerpt(String.join(".", copy.masked().path())) + ", but " + field
                         + (isOtherAddress ? " has an address too" : " has the same value")
                         + " and would stay as it is. Mask that too, or select only the fields that may be copied. "
-                        + (copy.field().path().getFirst().equals(RowEncoding.VALUE)
+                        + (isInValue(copy.field())
                                 ? "To keep it, name it in the query, as in struct_update(value, a := value.a)"
                                 : "To keep it, select key, value and headers by their names instead of *"),
                 null);

@@ -533,9 +533,9 @@ class EvaluatorsTest {
                 "'user':'h+a@ex.com','link':'/out?to=H%2Ba%40ex.com&rate=5%'",
                 "'user':'h@ex.com','link':'/in?next=%2Fout%3Fto%3Dh%2540ex.com'",
                 "'user':'Jürgen Smith','link':'/find?q=J%C3%BCrgen+Smith'",
-                "'user':'jsmith','createdBy':'JSmith'"
+                "'user':'jsmith','createdByUser':'JSmith'"
             })
-    void maskStopsAtEncodedCopiesAndAtWordsUnderAnyName(String fields) {
+    void maskStopsAtEncodedCopiesAndAtWordsUnderARelatedName(String fields) {
         assertThatThrownBy(() -> run("SELECT value.* EXCLUDE (user) FROM t", records('{' + fields + '}')))
                 .hasMessageContaining("has the same value");
     }
@@ -549,10 +549,11 @@ class EvaluatorsTest {
                 .hasMessageContaining(".email has an address too");
     }
 
-    @Test
-    void maskStopsAtItsValueInHeadersThatAStarCopies() {
-        var records = records("{'email':'a@x'}");
-        records.getFirst().headers().add("user", Utils.utf8("a@x"));
+    @ParameterizedTest
+    @CsvSource({"a@x, a@x", "jsmith, jsmith", "4711-0815, H4711-0815"})
+    void maskStopsAtItsValueInHeadersThatAStarCopies(String value, String header) {
+        var records = records("{'email':'" + value + "'}");
+        records.getFirst().headers().add("user", Utils.utf8(header));
         String mask = "struct_update(value, email := '*') AS value";
         assertThatThrownBy(() -> run("SELECT * REPLACE (" + mask + ") FROM t", records))
                 .hasMessageContaining("headers.user");
@@ -565,6 +566,10 @@ class EvaluatorsTest {
             value.* EXCLUDE (name) => {'name':'Ann Smith','product':{'name':'Tea'}}
             value.* EXCLUDE (name, born) => {'name':'unknown','city':'Unknown','born':'2026-01-31T10:00:00Z','at':'2026-01-31T10:00:00Z'}
             value.* EXCLUDE (email) => {'email':'a@x','text':'100% of 5%zz %24 b%40x'}
+            value.* EXCLUDE (name) => {'name':'Paris','city':'Paris'}
+            value.* EXCLUDE (name) => {'name':'Guest','type':'guest'}
+            value.* EXCLUDE (name) => {'name':'Ed Le','item':'Red Leather Bag'}
+            value.* EXCLUDE (ip) => {'ip':'10.0.0.1','upstream':'10.0.0.12:8080'}
             value.* EXCLUDE (state) => {'state':'delivered','text':'It was delivered'}
             value.* EXCLUDE (sent, n) => {'sent':'2026-01-31','paid':'2026-01-31','n':1234567890,'m':1234567890}
             value.* EXCLUDE (email, seen) => {'email':'a@x','seen':{'a@x':1},'votes':{'b@y':2}}

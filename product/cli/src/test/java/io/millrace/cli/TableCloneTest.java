@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,6 +37,23 @@ class TableCloneTest {
         InProcessCommands cluster = InProcessCommands.of(broker);
         cluster.run("produce orders --file " + Files.writeString(files.resolve("in"), "{\"n\":" + number + "}\n"));
         return cluster;
+    }
+
+    @Test
+    void takesOverATableInTheDefaultLocationOnlyIfTheCommandNamesIt() throws IOException {
+        Path directory = Path.of("millrace-tables").toAbsolutePath();
+        String create = "table create taken --topic orders --once";
+        try (BrokerServer broker = start("original")) {
+            InProcessCommands cluster = produce(broker, 1);
+            cluster.run(create);
+            produce(broker, 2).run(create);
+            cluster.run("table delete taken");
+            String option = "--location file://" + directory.resolve("taken");
+            assertThat(cluster.run(ExitCode.FAILED, create)).contains("already has a table", option);
+            assertThat(cluster.run(create + ' ' + option)).contains("2 row(s)");
+        } finally {
+            Utils.delete(directory.toFile());
+        }
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.millrace.client.ClusterAdmin;
 import io.millrace.client.ResourceReader;
 import io.millrace.metadata.config.keys.BrokerRemoteKeys;
 import io.millrace.metadata.state.StoredTable;
+import io.millrace.tables.catalog.ClusterCatalog;
 import io.millrace.tables.file.TableFiles;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -70,8 +71,12 @@ final class TablePlaceOptions {
             description = "Namespace in that catalogue. Default: ${DEFAULT-VALUE}.")
     String namespace = TableNames.NAMESPACE;
 
-    /** Takes what the options leave open from the existing table, or else from the cluster's bucket. */
-    StoredTable.Place resolve(Admin admin, String table) {
+    /**
+     * Takes what the options leave open from the existing table, or else from the cluster's bucket.
+     *
+     * @param hasCredentials false if only a worker needs access to a bucket
+     */
+    StoredTable.Place resolve(Admin admin, String table, boolean hasCredentials) {
         if (catalog == null && (catalogConfig != null || !namespace.equals(TableNames.NAMESPACE))) {
             throw CliException.usage("--catalog-config and --namespace require --catalog URL.");
         }
@@ -79,15 +84,38 @@ final class TablePlaceOptions {
             throw CliException.usage(
                     "--catalog must be an http or https URL without a login, which belongs in the file for --catalog-config.");
         }
-        StoredTable.Place defaults;
         if (location != null || catalog != null) {
-            defaults = new StoredTable.Place(location == null ? "" : url(location), "", "", false, "");
-        } else {
-            defaults = TableList.find(ClusterAdmin.operations(admin), table)
-                    .filter(StoredTable::hasCommit)
-                    .map(StoredTable::place)
-                    .orElseGet(() -> ofCluster(admin, table));
+            return withOptions(new StoredTable.Place(location == null ? "" : url(location), "", "", false, ""));
         }
+        Optional<StoredTable> known =
+                TableList.find(ClusterAdmin.operations(admin), table).filter(StoredTable::hasCommit);
+        if (known.isPresent()) {
+            return withOptions(known.get().place());
+        }
+        StoredTable.Place place = withOptions(ofCluster(admin, table));
+        if (hasCredentials || place.location().startsWith(TableFiles.DIRECTORY_SCHEME)) {
+            requireUnused(place);
+        }
+        return place;
+    }
+
+    /** A clone or a restored cluster has the default location of its original, whose table it would take over. */
+    private static void requireUnused(StoredTable.Place place) {
+        try (TableFiles files = TableFiles.open(place)) {
+            if (ClusterCatalog.hasTable(files)) {
+                throw CliException.failed(
+                        "The default location already has a table, which another cluster may be writing."
+                                + " For a new table, choose another name or --location. To take that table over and continue it,"
+                                + " add: --location " + place.location()
+                                + (place.endpoint().isEmpty()
+                                        ? ""
+                                        : " --endpoint " + place.endpoint() + " --path-style " + place.pathStyle())
+                                + (place.region().isEmpty() ? "" : " --region " + place.region()));
+            }
+        }
+    }
+
+    private StoredTable.Place withOptions(StoredTable.Place defaults) {
         return new StoredTable.Place(
                 defaults.location(),
                 endpoint.isEmpty() ? defaults.endpoint() : endpoint,

@@ -39,6 +39,11 @@ public final class ClusterCatalog implements TableCatalog {
         this.clusterId = clusterId;
     }
 
+    /** Returns true if any cluster has committed a table to these files. */
+    public static boolean hasTable(TableFiles files) {
+        return files.find(LATEST).isPresent();
+    }
+
     @Override
     public Optional<TableMetadata> load() {
         entry.refresh();
@@ -138,7 +143,7 @@ public final class ClusterCatalog implements TableCatalog {
                         .orElse("The file " + OWNER + " is missing in ")
                 + place.location() + ". To write the table from this cluster, run 'millrace table delete "
                 + entry.name()
-                + "', which keeps the files, and create it again.");
+                + "', which keeps the files, and create it again with that --location.");
     }
 
     @Override

@@ -106,6 +106,22 @@ public final class TableCommits {
         progress = start;
     }
 
+    /** Claims the table at the offsets that it has now, which ends a writer that commits faster than this process can check the topic. */
+    public void takeOver(Map<String, String> properties) {
+        for (int attempt = 1; ; attempt++) {
+            TableMetadata table =
+                    load().orElseThrow(() -> new CommitFailedException("The table was dropped in its catalogue"));
+            try {
+                claim(TableProgress.of(table), properties);
+                return;
+            } catch (CommitFailedException e) {
+                if (attempt == ATTEMPTS_MAX) {
+                    throw e;
+                }
+            }
+        }
+    }
+
     /** @throws CommitFailedException if another tool has rolled the table back */
     public void refresh() {
         if (!load().map(TableProgress::of).equals(Optional.of(progress))) {

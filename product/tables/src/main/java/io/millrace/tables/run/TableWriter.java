@@ -210,8 +210,7 @@ public final class TableWriter {
     /** Returns true at the end of a run that has one. Returns false after a stop, and if the topic has changed. */
     private boolean follow(LetterProducer letters, boolean isOnce, boolean acceptsLoss) {
         SourceTopic.State topic = source.describe();
-        StartRules rules = start(topic, acceptsLoss);
-        claim(rules, topic.brokers(), isOnce, acceptsLoss);
+        StartRules rules = claim(topic, isOnce, acceptsLoss);
         Map<Integer, TableProgress.Mark> marks =
                 new HashMap<>(commits.progress().marks());
         rules.starts().forEach((partition, offset) -> marks.putIfAbsent(partition, TableProgress.Mark.at(offset)));
@@ -267,25 +266,33 @@ public final class TableWriter {
         }
     }
 
-    private void claim(StartRules rules, SourceBrokers brokers, boolean isOnce, boolean acceptsLoss) {
+    private StartRules claim(SourceTopic.State topic, boolean isOnce, boolean acceptsLoss) {
+        StartRules rules = start(topic, acceptsLoss);
         boolean isFirst = !commits.hasClaimed();
         if (!commits.exists()) {
             Schema schema = RecordColumns.schema();
             Map<String, String> first = new HashMap<>(spec.firstProperties());
-            first.put(TableKeys.BROKERS, brokers.text());
+            first.put(TableKeys.BROKERS, topic.brokers().text());
             commits.create(
                     schema, spec.partitioning().orElse(TimePartitioning.DAY).spec(schema), first);
         }
         Map<String, String> properties = new HashMap<>(spec.properties(isOnce));
         properties.put(
                 TableKeys.BROKERS,
-                SourceBrokers.of(commits.current()).followedBy(brokers).text());
-        commits.claim(rules.resume(TableProgress.of(commits.current()), acceptsLoss), properties);
+                SourceBrokers.of(commits.current()).followedBy(topic.brokers()).text());
+        try {
+            commits.claim(rules.resume(TableProgress.of(commits.current()), acceptsLoss), properties);
+        } catch (CommitFailedException advanced) { // the former writer has committed during the checks
+            commits.takeOver(properties);
+            rules = start(topic, acceptsLoss);
+            commits.claim(rules.resume(TableProgress.of(commits.current()), acceptsLoss), properties);
+        }
         if (isFirst) {
             tools.user()
                     .accept("Writing '" + spec.topic() + "' into the table " + spec.name() + " in "
                             + commits.current().location() + '.');
         }
+        return rules;
     }
 
     /**

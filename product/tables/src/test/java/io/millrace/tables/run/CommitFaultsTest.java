@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -84,6 +85,19 @@ class CommitFaultsTest {
         lateCalls.forEach(Runnable::run);
         requireWhole(table);
         assertThat(last.next()).isGreaterThan(10);
+    }
+
+    @Test
+    void takesOverFromAWriterThatHasCommittedSinceTheLoad() {
+        var table = new TestTable(ENGINE, directory);
+        TestTable.Writer former = table.new Writer(cluster).start();
+        TestTable.Writer next = table.new Writer(cluster);
+        var _ = next.commits.load();
+        former.append(records(0, 3));
+        next.commits.takeOver(Map.of());
+        assertThatThrownBy(() -> former.append(records(3, 1))).isInstanceOf(TableException.class);
+        next.append(records(next.next(), 1));
+        assertThat(table.select(cluster, "kafka_offset")).containsExactly("0", "1", "2", "3");
     }
 
     /** A writer goes on after a failure as the real one does. Giving up after some steps is a kill. */

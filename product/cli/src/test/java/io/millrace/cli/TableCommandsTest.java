@@ -267,9 +267,51 @@ class TableCommandsTest {
                 .isEqualTo("{\"ms\":15.5,\"same\":true,\"last\":2}\n");
         assertThat(root.run(ExitCode.USAGE, "table create errors --topic logs --once"))
                 .contains("Give it again with --sql");
+        assertThat(root.run(ExitCode.USAGE, create("counts"), "--sql", "SELECT DISTINCT value.ms FROM logs"))
+                .contains("A table has no windows");
         assertThat(status("errors").path("state").asText()).isEqualTo("current");
         assertThat(root.run("table status errors")).contains("load_catalog");
         assertThat(root.run(ExitCode.NOT_FOUND, "sql", "FROM iceberg.none")).contains("Table 'none' does not exist");
+    }
+
+    @Test
+    void fieldsThatAQueryCopiesKeepTheTypesOfTheirSchema() throws IOException {
+        root.run("topic create paid");
+        root.run("schema register paid-value "
+                + file(
+                        "{'type':'record','name':'Paid','fields':[{'name':'id','type':'long'},{'name':'card','type':'long'},",
+                        "{'name':'sum','type':{'type':'bytes','logicalType':'decimal','precision':30,'scale':18}},",
+                        "{'name':'rate','type':'double'},{'name':'tags','type':{'type':'map','values':'int'}}]}"));
+        produce(
+                "paid --schema paid-value",
+                "{'id':1,'card':4111,'sum':1.000000000000000001,'rate':'NaN','tags':{'a':1}}");
+        Map<String, String> queries = Map.of(
+                "edited", "* REPLACE (struct_update(value, card := sha256(value.card::VARCHAR)) AS value)",
+                "starred", "value.* REPLACE (sha256(value.card::VARCHAR) AS card)",
+                "listed", "value.id, value.sum, value.rate, value.tags, value.card / 2 || '' AS card");
+        queries.forEach((name, select) -> {
+            root.run(create(name) + " --once", "--sql", "SELECT " + select + " FROM paid");
+            assertThat(root.run(
+                            "sql --json",
+                            "SELECT concat_ws(' ', typeof(id), typeof(card), sum, typeof(rate), rate, typeof(tags)) AS t FROM iceberg."
+                                    + name))
+                    .as(name)
+                    .contains("BIGINT VARCHAR 1.000000000000000001 DOUBLE nan MAP(VARCHAR, BIGINT)");
+        });
+    }
+
+    @Test
+    void castsOfAQueryChooseTheTypesOfNumbers() throws IOException {
+        root.run("topic create prices");
+        produce("prices", "{'n':3,'text':'1.000000000000000001'}");
+        root.run(
+                create("prices") + " --once",
+                "--sql",
+                "SELECT value.n, value.n::INTEGER AS whole, value.text::DECIMAL(20,18) AS exact FROM prices");
+        assertThat(root.run(
+                        "sql --json",
+                        "SELECT concat_ws(' ', typeof(n), typeof(whole), exact) AS t FROM iceberg.prices"))
+                .contains("DOUBLE BIGINT 1.000000000000000001");
     }
 
     @Test

@@ -49,7 +49,8 @@ final class BatchIndependence {
     static QueryException refusal(String feature) {
         return QueryException.invalid(
                 feature + " needs more than one record, but a continuous query sees each record alone."
-                        + " Add --window, such as --window 1m, or run the query once without --into.");
+                        + " Add --window, such as --window 1m, or run the query once without --into."
+                        + " A table has no windows: let 'millrace sql --into' write them to a topic, and create the table from that.");
     }
 
     private static void refuseIf(boolean isUsed, String feature) {

@@ -132,6 +132,10 @@ final class RecordEvaluator {
         runBySource(records, _ -> output, deadLetters);
     }
 
+    RecordPlan plan() {
+        return plan;
+    }
+
     /** The SQL types that the selected fields have had so far, by name. */
     Map<String, Set<String>> fieldTypes() {
         return fieldTypes;

@@ -25,6 +25,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +54,7 @@ record RecordPlan(
     /** The start of the name of a column that only ends those of an item. DuckDB chooses their names and their number. */
     static final String END = PREFIX + "end";
 
-    private static final Set<String> EDITS = Set.of("struct_update", "struct_insert");
+    static final Set<String> EDITS = Set.of("struct_update", "struct_insert");
     static final List<String> PARTS = List.of(RowEncoding.KEY, RowEncoding.VALUE, RowEncoding.HEADERS);
 
     static RecordPlan of(Engine engine, Query original) {
@@ -133,6 +134,19 @@ record RecordPlan(
         origins.putIfAbsent(RowEncoding.VALUE, scope.originOfRow(fields, fieldColumns));
         origins.values().removeIf(Origin.UNKNOWN::equals);
         return origins;
+    }
+
+    /** A value that bypasses DuckDB keeps its schema, and needs none. */
+    CopiedFields copiedFields() {
+        return copied.contains(RowEncoding.VALUE) ? CopiedFields.NONE : CopiedFields.ofRow(items);
+    }
+
+    /** Returns the names of the selected casts. */
+    Set<String> castFields() {
+        return items.stream()
+                .filter(item -> item.path("class").asText().equals("CAST"))
+                .map(SyntaxNodes::alias)
+                .collect(Collectors.toSet());
     }
 
     /** Returns true if the selected columns ask whether the record is a tombstone. */

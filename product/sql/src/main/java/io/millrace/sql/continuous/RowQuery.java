@@ -71,4 +71,13 @@ public final class RowQuery {
     public Map<String, Set<String>> fieldTypes() {
         return evaluator.fieldTypes();
     }
+
+    /** The names of the selected casts, whose types do not depend on the record. */
+    public Set<String> castFields() {
+        return evaluator.plan().castFields();
+    }
+
+    public CopiedFields copiedFields() {
+        return evaluator.plan().copiedFields();
+    }
 }

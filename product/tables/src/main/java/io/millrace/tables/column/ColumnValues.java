@@ -81,6 +81,9 @@ final class ColumnValues {
 
     /** Rounds a fraction as every reader of JSON does, but never a whole number, which can be an id. */
     private static @Nullable String floating(Object value) {
+        if (value instanceof String name) { // JSON has no such numbers, so the rows of a query have their names
+            return name.equals("NaN") || name.equals("Infinity") || name.equals("-Infinity") ? name : null;
+        }
         Number number = (Number) value;
         if (number instanceof Double || number instanceof Float) {
             return number.toString();

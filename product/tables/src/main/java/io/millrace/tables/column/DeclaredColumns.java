@@ -12,7 +12,6 @@ import io.millrace.formats.schema.SchemaMismatchException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -59,24 +58,6 @@ public final class DeclaredColumns {
         };
     }
 
-    /** Returns the types of those fields of a query whose JSON does not show them. Other types depend on the records, and are inferred. */
-    public static Type ofQuery(Map<String, Set<String>> sqlTypes) {
-        Map<String, Type> times = Map.of(
-                "TIMESTAMP WITH TIME ZONE", Types.TimestampType.withZone(),
-                "TIMESTAMP", Types.TimestampType.withoutZone(),
-                "DATE", Types.DateType.get());
-        List<Types.NestedField> fields = new ArrayList<>();
-        sqlTypes.forEach((name, types) -> {
-            List<String> known =
-                    types.stream().filter(type -> !type.contains("NULL")).toList();
-            Type time = known.size() == 1 ? times.get(known.getFirst()) : null;
-            if (time != null) {
-                fields.add(field(name, time));
-            }
-        });
-        return Types.StructType.of(fields);
-    }
-
     /** Reads the name of a scalar type that a table can have. */
     public static Optional<Type> named(String name) {
         return name.matches(
@@ -87,7 +68,7 @@ public final class DeclaredColumns {
                 : Optional.empty();
     }
 
-    private static Types.NestedField field(String name, Type type) {
+    static Types.NestedField field(String name, Type type) {
         return Types.NestedField.optional(0, name, type);
     }
 

@@ -86,15 +86,30 @@ final class RecordValues {
             return value; // the fields of a message without a schema are only a guess
         }
         requireDecoded(RecordPart.VALUE, decoded);
-        if (id != null && decoding.value() == Decoding.AUTO && declared.add(id + " " + decoded.message())) {
-            declaredType(id, decoded.message()).ifPresent(types);
-        }
+        declare(decoded, types);
         if (decoded.format().startsWith(DecodedBytes.JSON)
                 && decoded.content() != null
                 && !(decoded.content() instanceof String)) {
             return json(RecordText.of(ByteBuffer.wrap(value), decoded)); // the decoded numbers are rounded
         }
         return decoded.content();
+    }
+
+    /** Gives only the type of the value's schema, as {@link #value} does. */
+    void declare(ConsumerRecord<byte[], byte[]> entry, Consumer<Type> types) {
+        if (entry.value() != null && !isPlainObject(entry)) {
+            declare(decode(RecordPart.VALUE, entry.value(), entry), types);
+        }
+    }
+
+    private void declare(DecodedBytes decoded, Consumer<Type> types) {
+        SchemaId id = decoded.schemaId();
+        if (id != null
+                && decoded.problem() == null
+                && decoding.value() == Decoding.AUTO
+                && declared.add(id + " " + decoded.message())) {
+            declaredType(id, decoded.message()).ifPresent(types);
+        }
     }
 
     private static Object json(byte @Nullable [] bytes) throws MisfitException {

@@ -2,11 +2,12 @@ package io.millrace.tables.run;
 
 import com.google.common.collect.Lists;
 import io.millrace.formats.RecordDecoding;
+import io.millrace.sql.continuous.CopiedFields;
 import io.millrace.sql.continuous.DeadLetter;
 import io.millrace.sql.continuous.RowQuery;
 import io.millrace.tables.TableException;
-import io.millrace.tables.column.DeclaredColumns;
 import io.millrace.tables.column.MisfitException;
+import io.millrace.tables.column.QueryColumns;
 import io.millrace.tables.column.RowEncoder;
 import io.millrace.tables.commit.TableCommits;
 import io.millrace.tables.commit.TableProgress;
@@ -142,7 +143,13 @@ final class RowBatch implements AutoCloseable {
         RowQuery query = conversion.query().get();
         Map<ConsumerRecord<byte[], byte[]>, List<RowQuery.Output>> bySource = query.run(chunk, letters::add).stream()
                 .collect(Collectors.groupingBy(RowQuery.Output::source, LinkedHashMap::new, Collectors.toList()));
-        encoder.declare(DeclaredColumns.ofQuery(query.fieldTypes()));
+        encoder.declare(QueryColumns.ofSql(query.fieldTypes(), query.castFields()));
+        CopiedFields copied = query.copiedFields();
+        if (!copied.equals(CopiedFields.NONE)) {
+            Consumer<Type> declaresCopies =
+                    schema -> QueryColumns.ofCopies(copied, schema).ifPresent(encoder::declare);
+            bySource.keySet().forEach(source -> values.declare(source, declaresCopies));
+        }
         return List.copyOf(bySource.values());
     }
 

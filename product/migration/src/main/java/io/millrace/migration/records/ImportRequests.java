@@ -1,5 +1,6 @@
 package io.millrace.migration.records;
 
+import io.millrace.migration.MigrationException;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.RecordImport;
 import io.millrace.protocol.records.UnreadableOffsets;
@@ -66,7 +67,12 @@ public final class ImportRequests {
         return RecordBatchFormat.recordCount(batch, 0) == 0 && batch.remaining() == RecordBatchFormat.HEADER_SIZE;
     }
 
+    /** An import ignores the base offsets, so a batch that overlaps the log would give its records other offsets. */
     private void append(ByteBuffer batch) {
+        if (RawBatches.baseOffset(batch) != nextOffset) {
+            throw new MigrationException("A batch begins at offset " + RawBatches.baseOffset(batch)
+                    + ", but the copy ends at " + nextOffset + '.');
+        }
         nextOffset = RawBatches.endOffset(batch);
         if (requests.isEmpty()
                 || nextOffset - RawBatches.baseOffset(requests.getLast().getFirst()) > RecordImport.OFFSETS_MAX) {

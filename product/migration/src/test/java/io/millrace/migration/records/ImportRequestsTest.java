@@ -1,6 +1,7 @@
 package io.millrace.migration.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.protocol.RecordBatchFormat;
 import java.nio.ByteBuffer;
@@ -23,6 +24,15 @@ class ImportRequestsTest {
         requests.addCompacted(batch);
 
         assertThat(requests.batchesByRequest()).containsExactly(List.of(RawBatches.empty(0, 5), batch));
+    }
+
+    @Test
+    void refusesABatchThatBeginsBeforeTheEndOfTheLog() {
+        SimpleRecord entry = new SimpleRecord(1, new byte[1], new byte[1]);
+        ByteBuffer batch =
+                MemoryRecords.withRecords(5, Compression.NONE, entry, entry).buffer();
+
+        assertThatThrownBy(() -> new ImportRequests(6).add(batch)).hasMessageContaining("begins at offset 5");
     }
 
     @Test

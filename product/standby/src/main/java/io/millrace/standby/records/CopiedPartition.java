@@ -265,14 +265,22 @@ final class CopiedPartition {
             completeMs = System.currentTimeMillis();
             earlierTombstoneMs = ownTombstoneMs();
         }
-        if (batches.isEmpty() && sourceStart <= end) {
+        // A purge can end within a batch, which the primary still returns whole. Only its own base offset keeps the
+        // offsets of its records.
+        long next = batches.isEmpty() ? primaryEnd : RawBatches.baseOffset(batches.getFirst());
+        if (!batches.isEmpty() && next < end) {
+            stop("The copy ends at offset " + end + ", within a batch of the primary." + ADVICE);
+            return Optional.empty();
+        }
+        if (batches.isEmpty() && (sourceStart <= end || sourceStart < next)) {
             problem = Optional.empty();
             return Optional.of(NO_APPEND);
         }
         var requests = new ImportRequests(end);
         long firstStart = end == 0 ? sourceStart : 0;
-        if (sourceStart > end) {
-            coverDeleted(requests);
+        long gapEnd = Math.min(sourceStart, next);
+        if (gapEnd > end) {
+            coverDeleted(requests, gapEnd);
         }
         batches.forEach(requests::add);
         CompletableFuture<Errors> last = NO_APPEND;
@@ -310,25 +318,25 @@ final class CopiedPartition {
     }
 
     /** The markers of open transactions may be among the deleted records, so these are aborted. */
-    private void coverDeleted(ImportRequests requests) {
+    private void coverDeleted(ImportRequests requests, long gapEnd) {
         long offset = end;
         if (end > 0) {
             LOG.warn(
                     "{}: the primary has deleted the offsets {} to {} before they were copied",
                     name(),
                     end,
-                    sourceStart - 1);
+                    gapEnd - 1);
             if (StandbyMarks.storesRoles(metadata.image())) {
                 var _ = metadata.submit(new MetadataCommand.ChangeState(
-                        StateParts.COPY_GAPS.set(name(), new CopyGap(end, sourceStart - 1))));
+                        StateParts.COPY_GAPS.set(name(), new CopyGap(end, gapEnd - 1))));
             }
             for (LogProducer producer : log().producers().join()) {
-                if (producer.transactionStart() >= 0 && offset < sourceStart) {
+                if (producer.transactionStart() >= 0 && offset < gapEnd) {
                     requests.add(RawBatches.abortMarker(offset++, producer.producerId(), producer.epoch()));
                 }
             }
         }
-        requests.skipTo(sourceStart);
+        requests.skipTo(gapEnd);
     }
 
     /** A new copy starts where the primary does. */

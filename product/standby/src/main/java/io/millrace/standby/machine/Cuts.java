@@ -12,6 +12,8 @@ import io.millrace.metadata.standby.CopyProgress;
 import io.millrace.metadata.state.StateChange;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,8 +42,14 @@ final class Cuts {
      * @param primary as it was before the cut
      * @param stable the primary's last stable offsets before the cut, which has the markers of all earlier records
      * @param timeMs the time of day of the request
+     * @param started gets the partitions in which the groups were {@linkplain GroupFollowing#start started}
      */
-    private record Taken(ClusterCut cut, Primary primary, Map<TopicPartition, Long> stable, long timeMs) {}
+    private record Taken(
+            ClusterCut cut,
+            Primary primary,
+            Map<TopicPartition, Long> stable,
+            long timeMs,
+            Set<TopicPartition> started) {}
 
     Cuts(Situation at, CopiedTopics topics) {
         this.at = at;
@@ -117,7 +125,9 @@ final class Cuts {
                 Step.Bound.STABLE,
                 partitions,
                 stable -> new Step.TakeCut(
-                        Step.Side.OTHER, ids, cut -> check(new Taken(cut, primary, stable, timeMs), then, ifUseless)));
+                        Step.Side.OTHER,
+                        ids,
+                        cut -> check(new Taken(cut, primary, stable, timeMs, new HashSet<>()), then, ifUseless)));
     }
 
     /** A partition that was created during the request is missing in the cut. That matters only if it may have a part of the cut's transactions. */
@@ -160,6 +170,7 @@ final class Cuts {
         Map<TopicPartition, Long> ends = new HashMap<>();
         List<TopicPartition> leftOut = new ArrayList<>();
         Set<String> covered = topics.covered(primary).keySet();
+        Set<TopicPartition> uncovered = new LinkedHashSet<>();
         boolean isReached = true;
         for (var each : new TreeMap<>(Maps.filterKeys(
                         taken.cut().ends(), name -> covered.contains(name) && isSameTopic(taken, primary, name)))
@@ -168,6 +179,13 @@ final class Cuts {
             for (TopicPartition partition :
                     CopyQueries.partitions(each.getKey(), each.getValue().size())) {
                 long end = each.getValue().get(partition.partition());
+                if (isCopy
+                        && end > 0
+                        && saved(partition).end() == 0
+                        && at.found.ownEnds.containsKey(partition)
+                        && !at.found.stopped.contains(each.getKey())) {
+                    uncovered.add(partition);
+                }
                 if (at.found.stopped.contains(each.getKey())) {
                     if (end != (isCopy ? saved(partition).end() : 0)) {
                         leftOut.add(partition);
@@ -180,7 +198,11 @@ final class Cuts {
             }
         }
         if (!isReached) {
-            return then.apply(Optional.empty());
+            uncovered.removeAll(taken.started());
+            return GroupFollowing.start(at, taken.cut(), uncovered, () -> {
+                taken.started().addAll(uncovered);
+                return then.apply(Optional.empty());
+            });
         }
         leftOut.removeIf(partition -> at.newerState().has(StateParts.INCOMPLETE_COPIES, partition.topic()));
         return Transactions.findTopics(

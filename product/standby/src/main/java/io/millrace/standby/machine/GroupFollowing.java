@@ -6,6 +6,9 @@ import io.millrace.metadata.StateParts;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.state.StateChange;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -63,6 +66,44 @@ final class GroupFollowing {
                         return at.storeNewer(gone, then);
                     });
                 }));
+    }
+
+    /**
+     * Starts the primary's groups at the beginning of partitions that no saved cut covers. A forced promotion keeps the records that have arrived
+     * there, and a group without an offset could skip them. The real offsets wait for the cut, because they may belong to its transactions.
+     */
+    static Step start(Situation at, ClusterCut cut, Set<TopicPartition> uncovered, Supplier<Step> then) {
+        List<GroupProgress> readers = withoutSavedCut(cut.groups()).stream()
+                .filter(group -> !Collections.disjoint(group.positions().keySet(), uncovered))
+                .toList();
+        return readers.isEmpty()
+                ? then.get()
+                : at.offsets(
+                        Step.Side.OTHER,
+                        Step.Bound.START,
+                        List.copyOf(uncovered),
+                        starts -> claim(
+                                at,
+                                readers,
+                                () -> readOwn(
+                                        at, present -> edit(additions(present, readers, starts), _ -> then.get()))));
+    }
+
+    /** Leaves alone the offsets that a group has, as in a former primary, and a group of the other type. The cut replaces both. */
+    private static List<GroupEdit> additions(
+            List<GroupProgress> present, List<GroupProgress> readers, Map<TopicPartition, Long> starts) {
+        Map<String, GroupProgress> own = new HashMap<>();
+        present.forEach(group -> own.put(group.name(), group));
+        List<GroupEdit> edits = new ArrayList<>();
+        for (GroupProgress reader : readers) {
+            GroupProgress group = own.getOrDefault(reader.name(), emptied(reader));
+            if (group.isShare() == reader.isShare()) {
+                GroupProgress missing = reader.within(
+                        Maps.filterKeys(starts, partition -> !group.positions().containsKey(partition)));
+                GroupEdit.between(group, missing, Set.of()).ifPresent(edits::add);
+            }
+        }
+        return edits;
     }
 
     /** Deletions come first, because the primary may have given a name to a group of the other type. */

@@ -13,6 +13,7 @@ import io.millrace.metadata.standby.CopyGap;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.StandbyLink;
+import io.millrace.standby.machine.GroupProgress;
 import io.millrace.standby.machine.PairRules;
 import io.millrace.standby.machine.Step;
 import java.util.ArrayList;
@@ -112,6 +113,30 @@ class PairRacesTest {
         var _ = west.director.advance(false);
         assertThat(west.director.advance(false)).isTrue();
         assertThat(west.disk.saved.points().get(ORDERS)).extracting("end").isEqualTo(savedEnd);
+    }
+
+    @Test
+    void failoverDuringAFirstCopyLeavesTheGroupsAtTheBeginningOfTheTopic() {
+        var _ = rounds();
+        var fresh = new TopicPartition("fresh", 0);
+        east.createTopic(fresh.topic(), 1, Map.of());
+        for (int count = 0; count < 5; count++) {
+            assertThat(east.write(fresh, ModelLog.NO_TRANSACTION)).isTrue();
+        }
+        for (String group : List.of("readers", "queue")) {
+            assertThat(east.commit(group, fresh, new GroupProgress.Position(1, "", List.of())))
+                    .isTrue();
+        }
+        for (int count = 0; count < 5; count++) {
+            west.director.finishRound();
+        }
+        west.copyRecords(fresh, 3);
+
+        pair.promote(west, new PromoteStandbyCall.Request(true));
+        runUntil(_ -> west.link().isEmpty());
+
+        var beginning = Map.of(fresh, new GroupProgress.Position(0, "", List.of()));
+        assertThat(west.disk.groups).containsEntry("readers", beginning).containsEntry("queue", beginning);
     }
 
     /** Only a cut shows that the leaders on other brokers have truncated their logs, which opens transactions again. */

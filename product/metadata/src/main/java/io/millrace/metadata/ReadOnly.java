@@ -12,6 +12,9 @@ import org.apache.kafka.common.config.TopicConfig;
  * has its own answer for records, which changes only with its leader epoch.
  */
 public final class ReadOnly {
+    /** The group in whose offsets a standby stores its last cut. */
+    public static final String SAVED_CUT_GROUP = "__millrace_standby";
+
     private ReadOnly() {}
 
     /** Whether another cluster decides the topics and schemas of this one. */
@@ -67,7 +70,7 @@ public final class ReadOnly {
     }
 
     /**
-     * Returns the reason why clients cannot commit offsets or take jobs for a group in a topic. A standby refuses the groups of its primary, because
+     * Returns the reason why clients cannot change offsets or take jobs for a group in a topic. A standby refuses the groups of its primary, because
      * their consumers would process records in both clusters. A former primary refuses all groups until it copies the topic.
      */
     public static Optional<String> group(ClusterImage image, String group, String topic) {
@@ -82,9 +85,25 @@ public final class ReadOnly {
                             || (!mark.isCopy() && role.epoch().number() > 0);
                     return role.refusesClients() || (role.kind() == PairRole.Kind.STANDBY && isOfPrimary);
                 })
-                .map(link -> "This cluster is a standby, and copies the offsets of the group " + group
-                        + " from its primary. Run the same command with --bootstrap " + link.primaryAddress()
-                        + ", or read here with another group.");
+                .map(link -> copiedGroup(link, group) + ", or read here with another group.");
+    }
+
+    /** Returns the reason why clients cannot delete a group: the next cut would restore it. Below feature level 12, the director may be a client. */
+    public static Optional<String> groupDeletion(ClusterImage image, String group) {
+        Optional<StandbyLink> link = StandbyMarks.link(image).filter(_ -> StandbyMarks.storesRoles(image));
+        if (group.equals(SAVED_CUT_GROUP)) {
+            return link.map(
+                    _ -> "This standby stores its last cut in the group " + group + ". A promotion deletes it.");
+        }
+        return link.filter(present -> image.state().has(StateParts.COPIED_GROUPS, group)
+                        || (present.included().isEmpty()
+                                && linkOfFormerPrimary(image).isPresent()))
+                .map(present -> copiedGroup(present, group) + '.');
+    }
+
+    private static String copiedGroup(StandbyLink link, String group) {
+        return "This cluster is a standby, and copies the offsets of the group " + group
+                + " from its primary. Run the same command with --bootstrap " + link.primaryAddress();
     }
 
     private static Optional<StandbyLink> linkOfFormerPrimary(ClusterImage image) {

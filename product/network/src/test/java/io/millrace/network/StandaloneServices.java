@@ -339,7 +339,7 @@ final class StandaloneServices implements AutoCloseable {
                 new ConsumerGroupDescribeHandler(groups),
                 new DescribeGroupsHandler(groups),
                 new ListGroupsHandler(groups),
-                new DeleteGroupsHandler(groups),
+                new DeleteGroupsHandler(metadata, groups),
                 new ShareGroupHeartbeatHandler(groups),
                 new ShareGroupDescribeHandler(groups),
                 new ShareFetchHandler(shares, BYTES_MAX),

@@ -217,7 +217,7 @@ public final class AdminApis {
                 new ConsumerGroupDescribeHandler(groups),
                 new DescribeGroupsHandler(groups),
                 new ListGroupsHandler(groups),
-                new DeleteGroupsHandler(groups));
+                new DeleteGroupsHandler(components.metadata(), groups));
     }
 
     /** Requests with which transactions reach partitions and groups. */

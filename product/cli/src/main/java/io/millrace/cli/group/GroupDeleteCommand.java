@@ -16,6 +16,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,6 +60,11 @@ final class GroupDeleteCommand extends AdminCommand {
                     CliException.groupNotFound(group));
         } catch (GroupNotEmptyException e) {
             throw CliException.failed("Group '" + group + "' has members. Stop its consumers first.", e);
+        } catch (PolicyViolationException e) {
+            throw CliException.failed(
+                    "Cannot delete group " + group
+                            + ", because this cluster is a standby, and its copy keeps the group. Delete a group of the primary there.",
+                    e);
         }
         printResult("Deleted group " + group + ".", "group", group, "deleted", true);
     }

@@ -112,7 +112,12 @@ public record OffsetWriter(Coordinator coordinator, String group, boolean isShar
                                 .toList()));
         var response = coordinator.send(FIRST_VERSION, request, new OffsetDeleteResponseData());
         return first(
-                error(response.errorCode(), null),
+                error(
+                        response.errorCode(),
+                        response.errorCode() == Errors.POLICY_VIOLATION.code()
+                                ? "This cluster is a standby, and copies the offsets of the group " + group
+                                        + ". Delete them on the primary."
+                                : null),
                 response.topics().stream()
                         .flatMap(each -> each.partitions().stream())
                         .map(each -> error(each.errorCode(), null)));

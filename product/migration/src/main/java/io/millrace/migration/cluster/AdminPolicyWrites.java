@@ -41,6 +41,11 @@ record AdminPolicyWrites(Admin admin) implements PolicyWrites {
     }
 
     @Override
+    public KafkaFuture<Void> setStartOffsets(String group, Map<TopicPartition, Long> offsets) {
+        return admin.alterShareGroupOffsets(group, offsets).all();
+    }
+
+    @Override
     public OperationClient operations() {
         return ClusterAdmin.operations(admin);
     }

@@ -109,13 +109,11 @@ public final class GroupCopy {
 
     private void commit(GroupPositions group, List<Map.Entry<TopicPartition, OffsetAndMetadata>> offsets) {
         if (group.share()) {
-            await(admin.alterShareGroupOffsets(
-                            group.group(),
-                            offsets.stream()
-                                    .collect(Collectors.toMap(
-                                            Map.Entry::getKey,
-                                            start -> start.getValue().offset())))
-                    .all());
+            await(writes.setStartOffsets(
+                    group.group(),
+                    offsets.stream()
+                            .collect(Collectors.toMap(
+                                    Map.Entry::getKey, start -> start.getValue().offset()))));
         } else {
             await(writes.commitOffsets(
                     group.group(), offsets.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));

@@ -24,5 +24,8 @@ public interface PolicyWrites {
     /** Sets offsets of a consumer group that has no members. */
     KafkaFuture<Void> commitOffsets(String group, Map<TopicPartition, OffsetAndMetadata> offsets);
 
+    /** Sets start offsets of a share group that has no members. */
+    KafkaFuture<Void> setStartOffsets(String group, Map<TopicPartition, Long> offsets);
+
     OperationClient operations();
 }

@@ -11,6 +11,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,6 +47,12 @@ public record AlterShareGroupOffsetsHandler(ShareGroupOffsets offsets)
                 .toList();
         if (groupId == null || groupId.isEmpty()) {
             return CompletableFuture.completedFuture(error(Errors.INVALID_GROUP_ID));
+        }
+        Optional<String> refusal =
+                offsets.refusal(context, groupId, known.stream().map(ShareStateTopic::name));
+        if (refusal.isPresent()) {
+            return CompletableFuture.completedFuture(
+                    error(Errors.POLICY_VIOLATION).setErrorMessage(refusal.get()));
         }
         return offsets.groups()
                 .changeSharePartitions(groupId, known, Set.of())

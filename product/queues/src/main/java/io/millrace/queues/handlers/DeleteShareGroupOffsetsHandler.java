@@ -11,6 +11,7 @@ import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.TopicImage;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,6 +40,12 @@ public record DeleteShareGroupOffsetsHandler(ShareGroupOffsets offsets)
         String groupId = request.groupId();
         if (groupId == null || groupId.isEmpty()) {
             return CompletableFuture.completedFuture(error("", Errors.INVALID_GROUP_ID));
+        }
+        Optional<String> refusal =
+                offsets.refusal(context, groupId, request.topics().stream().map(topic -> topic.topicName()));
+        if (refusal.isPresent()) {
+            return CompletableFuture.completedFuture(
+                    error(groupId, Errors.POLICY_VIOLATION).setErrorMessage(refusal.get()));
         }
         return offsets.groups().sharePartitions(groupId).thenCompose(group -> {
             if (group.error() != Errors.NONE || group.hasMembers()) {

@@ -15,6 +15,7 @@ import io.millrace.coordinator.share.ShareState;
 import io.millrace.coordinator.share.ShareStateRequest;
 import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.coordinator.share.ShareStateStore;
+import io.millrace.metadata.ReadOnly;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.queues.delivery.Redrive;
 import io.millrace.queues.requests.ShareRequests;
@@ -76,6 +77,11 @@ public record RedriveOperation(ShareStateStore states, ShareRequests requests, L
             return CompletableFuture.completedFuture(
                     new RedriveCounts(0, 0, request.letters().size(), 0));
         }
+        ReadOnly.group(requests.image().get(), request.group(), source.topic())
+                .filter(_ -> !request.dryRun())
+                .ifPresent(reason -> {
+                    throw Errors.POLICY_VIOLATION.exception(reason);
+                });
         LedLog log = LedLog.of(requests.replicas(), source.topic(), source.partition());
         var key = new SharePartitionKey(request.group(), log.partition().id().topicId(), source.partition());
         Set<Long> existing = log.existing(

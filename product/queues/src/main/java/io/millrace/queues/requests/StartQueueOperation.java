@@ -17,6 +17,7 @@ import io.millrace.coordinator.share.ShareStateRequest;
 import io.millrace.coordinator.share.ShareStateStore;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.ReadOnly;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.OperationType.Empty;
@@ -73,6 +74,9 @@ public record StartQueueOperation(GroupCoordinator groups, ShareStateStore state
                 .topic(request.topic())
                 .orElseThrow(() ->
                         Errors.UNKNOWN_TOPIC_OR_PARTITION.exception("There is no topic " + request.topic() + '.'));
+        ReadOnly.group(latestImage(context), request.group(), topic.name()).ifPresent(reason -> {
+            throw Errors.POLICY_VIOLATION.exception(reason);
+        });
         List<Integer> partitions =
                 IntStream.range(0, topic.partitions().size()).boxed().toList();
         return groups.addSharePartitions(request.group(), new ShareStateTopic(topic.id(), topic.name(), partitions))

@@ -1,5 +1,6 @@
 package io.millrace.standby.director;
 
+import com.google.common.collect.Multimaps;
 import io.millrace.broker.groups.CoordinatorLookup;
 import io.millrace.client.AdminResponses;
 import io.millrace.metadata.MetadataLog;
@@ -13,6 +14,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -27,13 +29,26 @@ import org.apache.kafka.common.errors.NetworkException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.internals.KafkaFutureImpl;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsResponseData;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -59,6 +74,8 @@ public record CopyChanges(
 
     /** The last version with the names of topics. */
     private static final short COMMIT_VERSION = 9;
+
+    private static final short FIRST_VERSION = 0;
 
     @Override
     public void increasePartitions(String topic, int count) {
@@ -108,24 +125,84 @@ public record CopyChanges(
                 .forEach(each -> require(each.errorCode(), each.errorMessage()));
     }
 
-    /** The coordinators exist, because the saved cut is committed before any group. */
     @Override
     public KafkaFuture<Void> commitOffsets(String group, Map<TopicPartition, OffsetAndMetadata> offsets) {
-        int coordinator = CoordinatorLookup.coordinator(metadata.image(), group);
-        CompletableFuture<OffsetCommitResponseData> sent = coordinator == PartitionImage.NO_LEADER
-                ? CompletableFuture.failedFuture(Errors.COORDINATOR_NOT_AVAILABLE.exception())
-                : (coordinator == brokerId ? local : others)
-                        .send(
-                                coordinator,
-                                ApiKeys.OFFSET_COMMIT,
-                                COMMIT_VERSION,
-                                commit(group, offsets),
-                                new OffsetCommitResponseData());
         return result(
-                sent,
+                toCoordinator(group, COMMIT_VERSION, commit(group, offsets), new OffsetCommitResponseData()),
                 response -> response.topics().stream()
                         .flatMap(topic -> topic.partitions().stream())
                         .forEach(each -> require(each.errorCode(), null)));
+    }
+
+    @Override
+    public KafkaFuture<Void> setStartOffsets(String group, Map<TopicPartition, Long> offsets) {
+        var request = new AlterShareGroupOffsetsRequestData().setGroupId(group);
+        Multimaps.index(offsets.entrySet(), each -> each.getKey().topic())
+                .asMap()
+                .forEach((topic, starts) -> request.topics()
+                        .add(new AlterShareGroupOffsetsRequestTopic()
+                                .setTopicName(topic)
+                                .setPartitions(starts.stream()
+                                        .map(each -> new AlterShareGroupOffsetsRequestPartition()
+                                                .setPartitionIndex(each.getKey().partition())
+                                                .setStartOffset(each.getValue()))
+                                        .toList())));
+        return result(
+                toCoordinator(group, FIRST_VERSION, request, new AlterShareGroupOffsetsResponseData()), response -> {
+                    require(response.errorCode(), response.errorMessage());
+                    response.responses().stream()
+                            .flatMap(topic -> topic.partitions().stream())
+                            .forEach(each -> require(each.errorCode(), each.errorMessage()));
+                });
+    }
+
+    KafkaFuture<Void> deleteOffsets(String group, Collection<TopicPartition> partitions) {
+        var request = new OffsetDeleteRequestData().setGroupId(group);
+        Multimaps.index(partitions, TopicPartition::topic)
+                .asMap()
+                .forEach((topic, ofTopic) -> request.topics()
+                        .add(new OffsetDeleteRequestTopic()
+                                .setName(topic)
+                                .setPartitions(ofTopic.stream()
+                                        .map(each ->
+                                                new OffsetDeleteRequestPartition().setPartitionIndex(each.partition()))
+                                        .toList())));
+        return result(toCoordinator(group, FIRST_VERSION, request, new OffsetDeleteResponseData()), response -> {
+            require(response.errorCode(), null);
+            response.topics().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .forEach(each -> require(each.errorCode(), null));
+        });
+    }
+
+    KafkaFuture<Void> deleteStartOffsets(String group, Set<String> topics) {
+        var request = new DeleteShareGroupOffsetsRequestData()
+                .setGroupId(group)
+                .setTopics(topics.stream()
+                        .map(topic -> new DeleteShareGroupOffsetsRequestTopic().setTopicName(topic))
+                        .toList());
+        return result(
+                toCoordinator(group, FIRST_VERSION, request, new DeleteShareGroupOffsetsResponseData()), response -> {
+                    require(response.errorCode(), response.errorMessage());
+                    response.responses().forEach(each -> require(each.errorCode(), each.errorMessage()));
+                });
+    }
+
+    KafkaFuture<Void> deleteGroup(String group) {
+        var request = new DeleteGroupsRequestData().setGroupsNames(List.of(group));
+        return result(
+                toCoordinator(group, FIRST_VERSION, request, new DeleteGroupsResponseData()),
+                response -> response.results().forEach(each -> require(each.errorCode(), null)));
+    }
+
+    /** The coordinators exist, because the saved cut is read before any group changes. */
+    private <T extends ApiMessage> CompletableFuture<T> toCoordinator(
+            String group, short version, ApiMessage request, T response) {
+        int coordinator = CoordinatorLookup.coordinator(metadata.image(), group);
+        return coordinator == PartitionImage.NO_LEADER
+                ? CompletableFuture.failedFuture(Errors.COORDINATOR_NOT_AVAILABLE.exception())
+                : (coordinator == brokerId ? local : others)
+                        .send(coordinator, ApiKeys.forId(request.apiKey()), version, request, response);
     }
 
     private static OffsetCommitRequestData commit(String group, Map<TopicPartition, OffsetAndMetadata> offsets) {

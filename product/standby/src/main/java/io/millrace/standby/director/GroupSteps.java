@@ -129,8 +129,7 @@ final class GroupSteps {
 
     void deleteSavedCut() {
         try {
-            AdminResponses.await(
-                    admin().deleteConsumerGroups(List.of(SavedCut.GROUP)).all());
+            AdminResponses.await(clusters.changes.deleteGroup(SavedCut.GROUP));
         } catch (GroupIdNotFoundException neverSaved) {
             LOG.debug("No cut is stored", neverSaved);
         }
@@ -159,26 +158,18 @@ final class GroupSteps {
         var offsets = new OffsetReader(admin());
         try {
             if (edit.set().isShare()) {
-                AdminResponses.await(admin().deleteShareGroupOffsets(
-                                name,
-                                edit.deleted().stream()
-                                        .map(TopicPartition::topic)
-                                        .collect(Collectors.toSet()))
-                        .all());
-                if (edit.set().positions().isEmpty()
-                        && offsets.shareStates(name).isEmpty()) {
-                    AdminResponses.await(
-                            admin().deleteShareGroups(List.of(name)).all());
-                }
+                AdminResponses.await(clusters.changes.deleteStartOffsets(
+                        name, edit.deleted().stream().map(TopicPartition::topic).collect(Collectors.toSet())));
             } else {
                 for (List<TopicPartition> piece : Pieces.of(edit.deleted())) {
-                    AdminResponses.await(admin().deleteConsumerGroupOffsets(name, Set.copyOf(piece))
-                            .all());
+                    AdminResponses.await(clusters.changes.deleteOffsets(name, piece));
                 }
-                if (edit.set().positions().isEmpty() && offsets.committed(name).isEmpty()) {
-                    AdminResponses.await(
-                            admin().deleteConsumerGroups(List.of(name)).all());
-                }
+            }
+            if (edit.set().positions().isEmpty()
+                    && (edit.set().isShare()
+                            ? offsets.shareStates(name).isEmpty()
+                            : offsets.committed(name).isEmpty())) {
+                AdminResponses.await(clusters.changes.deleteGroup(name));
             }
             return true;
         } catch (GroupIdNotFoundException expired) {

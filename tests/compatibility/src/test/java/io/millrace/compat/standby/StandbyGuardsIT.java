@@ -15,11 +15,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
@@ -50,6 +53,8 @@ import org.junit.jupiter.api.condition.DisabledIf;
 @DisabledIf("io.millrace.compat.BrokerUnderTest#isApacheKafka")
 class StandbyGuardsIT {
     private static final List<String> RECORDS = List.of("a", "b", "c");
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final List<String> QUEUES = List.of("queue-1", "queue-2");
 
     @Test
     void keepsWhatThePrimaryDeletesUntilItsTimeIsOver() {
@@ -238,15 +243,20 @@ class StandbyGuardsIT {
     /** The second broker of the standby coordinates one of the two groups. */
     @Test
     void refusesChangesOfWhatItCopiesAndAcceptsItsOwn() {
-        try (var east = Region.single("copies-east");
-                var west = Region.single("copies-west");
+        var fewShards =
+                Map.of("offsets.topic.num.partitions", "2", "share.coordinator.state.topic.num.partitions", "2");
+        try (var east = Region.single("copies-east", fewShards);
+                var west = Region.single("copies-west", fewShards);
                 Admin source = east.clients().admin();
                 Admin target = west.clients().admin()) {
-            west.cluster().addBroker("copies-west", Map.of("offsets.topic.num.partitions", "2"));
+            west.cluster().addBroker("copies-west", fewShards);
             east.write("orders", List.of("a"));
             change(source, "ann", true).forEach(JavaClients::done);
             done(commit(source, "anne", 1));
 
+            for (String queue : QUEUES) {
+                done(source.alterShareGroupOffsets(queue, Map.of(ORDERS, 0L)).all());
+            }
             east.millrace("user", "groups", "ann", "--add", "shop").assertSucceeded();
             west.follow(east);
             west.awaitCut();
@@ -264,13 +274,29 @@ class StandbyGuardsIT {
                 assertThat(committed(target, copied)).containsExactly(1L);
                 assertCommitIsRefused(target, copied);
             }
+            assertGroupsCannotBeRemoved(target);
+            assertThat(west.millrace("group", "delete", "ann").assertFailed().err())
+                    .contains("is a standby");
+            assertThat(west.millrace("group", "delete", "ann", "--topic", "orders")
+                            .assertFailed()
+                            .err())
+                    .contains("is a standby");
             change(target, "own", true).forEach(JavaClients::done);
             done(commit(target, "own", 0));
             change(target, "own", false).forEach(JavaClients::done);
+            done(target.deleteConsumerGroupOffsets("own", Set.of(ORDERS)).all());
+            done(target.alterShareGroupOffsets("own-queue", Map.of(ORDERS, 0L)).all());
+            done(target.deleteShareGroups(List.of("own-queue")).all());
+            done(source.deleteShareGroups(QUEUES).all());
+            done(source.deleteConsumerGroups(List.of("ann", "anne")).all());
 
             change(source, "ann", false).forEach(JavaClients::done);
             change(source, "bob", true).forEach(JavaClients::done);
             Awaitility.await().atMost(Region.LIMIT).untilAsserted(() -> {
+                assertThat(done(target.listGroups().all()))
+                        .extracting(GroupListing::groupId)
+                        .doesNotContain("ann", "anne")
+                        .doesNotContainAnyElementsOf(QUEUES);
                 assertThat(done(target.describeUserScramCredentials().users())).containsExactly("bob");
                 assertThat(done(target.describeAcls(AclBindingFilter.ANY).values()))
                         .containsExactly(acl("bob"));
@@ -287,6 +313,64 @@ class StandbyGuardsIT {
             Awaitility.await()
                     .atMost(Region.LIMIT)
                     .untilAsserted(() -> assertThat(committed(source, "bob")).containsExactly(0L));
+        }
+    }
+
+    private static void assertGroupsCannotBeRemoved(Admin admin) {
+        String queue = QUEUES.getFirst();
+        assertRefused(List.of(
+                admin.alterShareGroupOffsets(queue, Map.of(ORDERS, 1L)).all(),
+                admin.deleteShareGroupOffsets(queue, Set.of(ORDERS.topic())).all()));
+        assertThat(List.of(
+                        admin.deleteShareGroups(List.of(queue)).all(),
+                        admin.deleteConsumerGroups(List.of("ann")).all(),
+                        admin.deleteConsumerGroups(List.of("__millrace_standby"))
+                                .all(),
+                        admin.deleteConsumerGroupOffsets("ann", Set.of(ORDERS)).all()))
+                .allSatisfy(change -> assertThat(change)
+                        .failsWithin(Region.LIMIT)
+                        .withThrowableThat()
+                        .withCauseInstanceOf(PolicyViolationException.class));
+    }
+
+    /** The primary returns a whole batch although its log starts within it. One topic is in its first copy, and the other was copied before. */
+    @Test
+    void keepsTheOffsetsOfABatchThatThePrimaryHasPurgedInPart() {
+        try (var east = Region.single("purge-east");
+                var west = Region.single("purge-west")) {
+            east.write("copied", List.of("0"));
+            east.write("behind-gap", List.of("0"));
+            west.follow(east);
+            west.awaitCut();
+            west.kill();
+            east.write("behind-gap", List.of("1"));
+            writeBatchAndPurge(east, "copied", 1);
+            writeBatchAndPurge(east, "behind-gap", 2);
+            writeBatchAndPurge(east, "first", 0);
+            west.startAgain();
+            west.awaitCut();
+
+            assertThat(west.read("copied")).containsExactly("0", "1", "2", "3", "4");
+            assertThat(west.read("behind-gap")).containsExactly("0", "2", "3", "4", "5");
+            assertThat(west.read("first")).containsExactly("2", "3");
+            for (String topic : List.of("copied", "behind-gap", "first")) {
+                assertThat(west.clients().readAll(topic, 1))
+                        .allMatch(each -> each.value().equals(Long.toString(each.offset())));
+            }
+            west.millrace("standby", "promote").assertSucceeded();
+        }
+    }
+
+    /** Writes four records in one batch, with their offsets as values, and purges the log up to the third. */
+    private static void writeBatchAndPurge(Region region, String topic, int first) {
+        try (var producer = region.clients().producer(Map.of("linger.ms", 60_000));
+                Admin admin = region.clients().admin()) {
+            for (int offset = first; offset < first + 4; offset++) {
+                var _ = producer.send(new ProducerRecord<>(topic, Integer.toString(offset)));
+            }
+            producer.flush();
+            done(admin.deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(first + 2)))
+                    .all());
         }
     }
 

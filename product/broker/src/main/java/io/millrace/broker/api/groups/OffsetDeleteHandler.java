@@ -5,6 +5,8 @@ import io.millrace.broker.api.RequestContext;
 import io.millrace.coordinator.group.GroupCoordinator;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.ReadOnly;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
@@ -30,6 +32,13 @@ public record OffsetDeleteHandler(MetadataLog metadata, GroupCoordinator groups)
     @Override
     public CompletionStage<OffsetDeleteResponseData> handle(RequestContext context, OffsetDeleteRequestData request) {
         ClusterImage image = metadata.image();
+        if (!context.access().isBroker()
+                && request.topics().stream()
+                        .anyMatch(topic -> ReadOnly.group(image, request.groupId(), topic.name())
+                                .isPresent())) {
+            return CompletableFuture.completedFuture(
+                    new OffsetDeleteResponseData().setErrorCode(Errors.POLICY_VIOLATION.code()));
+        }
         OffsetDeleteRequestTopicCollection known = new OffsetDeleteRequestTopicCollection();
         OffsetDeleteResponseTopicCollection rejected = new OffsetDeleteResponseTopicCollection();
         request.topics().forEach(topic -> split(image, topic, known, rejected));

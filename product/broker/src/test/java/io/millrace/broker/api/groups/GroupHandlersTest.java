@@ -326,7 +326,7 @@ class GroupHandlersTest {
         assertThat(describe(3, "g", true).authorizedOperations()).isEqualTo(3400);
         assertThat(describe(6, "nope", true).authorizedOperations()).isEqualTo(Integer.MIN_VALUE);
         DeleteGroupsResponseData deleted = send(
-                new DeleteGroupsHandler(groups),
+                new DeleteGroupsHandler(cluster.metadata, groups),
                 3,
                 new DeleteGroupsRequestData().setGroupsNames(List.of("g", "g", "nope")),
                 DeleteGroupsResponseData.class);

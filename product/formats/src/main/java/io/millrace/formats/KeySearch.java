@@ -42,14 +42,20 @@ public final class KeySearch {
 
     private static final long THREE_BYTE_NUMBERS = 1 << 24;
 
+    private final List<ByteBuffer> texts;
     private final List<ByteBuffer> forms;
     private final boolean mayFitInThreeBytes;
 
-    private KeySearch(String... texts) {
-        this.mayFitInThreeBytes = Stream.of(texts).noneMatch(KeySearch::isLargeNumberOrUuid);
-        this.forms = Stream.of(texts)
-                .flatMap(KeySearch::formsOf)
-                .map(ByteBuffer::wrap)
+    private KeySearch(String... wanted) {
+        this.mayFitInThreeBytes = Stream.of(wanted).noneMatch(KeySearch::isLargeNumberOrUuid);
+        this.texts = Stream.of(wanted)
+                .flatMap(KeySearch::spellingsOf)
+                .map(text -> ByteBuffer.wrap(Utils.utf8(text)))
+                .distinct()
+                .toList();
+        this.forms = Stream.concat(
+                        texts.stream(),
+                        Stream.of(wanted).flatMap(KeySearch::binaryFormsOf).map(ByteBuffer::wrap))
                 .distinct()
                 .toList();
     }
@@ -66,8 +72,16 @@ public final class KeySearch {
                 : new KeySearch(key, text);
     }
 
-    private static Stream<byte[]> formsOf(String text) {
-        List<byte[]> forms = new ArrayList<>(List.of(Utils.utf8(text)));
+    private static Stream<String> spellingsOf(String text) {
+        byte[] bytes = Utils.utf8(text);
+        Optional<String> json = mayHaveContents(ByteBuffer.wrap(bytes), 0, bytes.length)
+                ? JsonContent.readExact(bytes).flatMap(KeySearch::normalJson)
+                : Optional.empty();
+        return Stream.concat(Stream.of(text), json.stream());
+    }
+
+    private static Stream<byte[]> binaryFormsOf(String text) {
+        List<byte[]> forms = new ArrayList<>();
         Long number = Longs.tryParse(text);
         if (number != null && number.toString().equals(text)) {
             forms.add(Longs.toByteArray(number));
@@ -76,10 +90,6 @@ public final class KeySearch {
             }
         } else if (UUID_TEXT.matcher(text).matches()) {
             forms.add(HexFormat.of().parseHex(text.replace("-", "")));
-        } else if (text.startsWith("{") || text.startsWith("[")) {
-            JsonContent.readExact(Utils.utf8(text))
-                    .flatMap(KeySearch::normalJson)
-                    .ifPresent(json -> forms.add(Utils.utf8(json)));
         }
         return forms.stream();
     }
@@ -99,13 +109,27 @@ public final class KeySearch {
         return forms;
     }
 
+    /** The {@link #forms} that are not binary. Only these apply to decoded text: the bytes of "1234" are also the integer 825373492. */
+    public List<ByteBuffer> texts() {
+        return texts;
+    }
+
+    /** Compares a key as it is stored. */
     public boolean matches(@Nullable ByteBuffer key) {
-        return key != null && (forms.contains(key) || !Collections.disjoint(forms, contents(key)));
+        return key != null && (forms.contains(key) || matchesDecoded(key));
+    }
+
+    boolean matchesDecoded(ByteBuffer text) {
+        return texts.contains(text) || !Collections.disjoint(texts, contents(text));
     }
 
     /** Returns false if a key within a buffer has no {@link #contents}. */
     public static boolean mayHaveContents(ByteBuffer bytes, int at, int length) {
-        byte first = length == 0 ? 0 : bytes.get(at);
+        int spaces = 0;
+        while (spaces < length && Character.isWhitespace(bytes.get(at + spaces))) {
+            spaces++;
+        }
+        byte first = spaces == length ? 0 : bytes.get(at + spaces);
         return first == '"'
                 || first == '{'
                 || first == '['
@@ -120,7 +144,7 @@ public final class KeySearch {
             return List.of();
         }
         byte[] bytes = Utils.toArray(key.duplicate());
-        Stream<String> texts = bytes[0] == STRUCT_START.get(0)
+        Stream<String> contents = bytes[0] == STRUCT_START.get(0)
                 ? ONE_FIELD_STRUCT.matcher(Utils.utf8(bytes)).results().map(struct -> struct.group(1))
                 : JsonContent.readExact(bytes).stream()
                         .flatMap(whole -> Stream.of(whole, unwrapped(whole)))
@@ -128,7 +152,7 @@ public final class KeySearch {
                         .flatMap(content -> content instanceof String || content instanceof Number
                                 ? Stream.of(content.toString())
                                 : normalJson(content).stream());
-        return texts.map(text -> ByteBuffer.wrap(Utils.utf8(text))).toList();
+        return contents.map(text -> ByteBuffer.wrap(Utils.utf8(text))).toList();
     }
 
     private static Object unwrapped(Object json) {

@@ -58,9 +58,17 @@ public final class LiteralFilter {
         KeySearch wanted = key;
         return headers.stream().allMatch(header -> Iterables.contains(fields.headers(), header))
                 && (wanted == null
-                        || matches(RecordPart.KEY, fields, content, bytes -> wanted.matches(ByteBuffer.wrap(bytes))))
+                        || matches(
+                                RecordPart.KEY,
+                                fields,
+                                content,
+                                bytes -> isKey(wanted, ByteBuffer.wrap(bytes), fields)))
                 && (text == null
                         || matches(RecordPart.VALUE, fields, content, bytes -> text.isIn(ByteBuffer.wrap(bytes))));
+    }
+
+    private static boolean isKey(KeySearch wanted, ByteBuffer shown, RecordFields fields) {
+        return shown.equals(fields.part(RecordPart.KEY)) ? wanted.matches(shown) : wanted.matchesDecoded(shown);
     }
 
     private boolean matches(

@@ -94,6 +94,25 @@ class TextSearchTest {
     }
 
     @Test
+    void jsonKeyMatchesAfterLeadingSpace() {
+        assertThat(KeySearch.exact("{\"a\":1,\"b\":2}").matches(bytes("\n {\"b\":2,\"a\":1}")))
+                .isTrue();
+        assertThat(KeySearch.exact(" [1, 2]").matches(bytes("[1,2]"))).isTrue();
+        assertThat(KeySearch.exact("4711").matches(bytes(" 4711"))).isFalse();
+        assertThat(KeySearch.exact("4711").matches(bytes("  "))).isFalse();
+    }
+
+    @Test
+    void binaryIntegerMatchesOnlyTheStoredKey() {
+        KeySearch wanted = KeySearch.exact("825373492");
+
+        assertThat(wanted.matches(ByteBuffer.allocate(4).putInt(0, 825373492))).isTrue();
+        assertThat(wanted.matches(bytes("{\"id\":1234}"))).isFalse();
+        assertThat(wanted.matchesDecoded(bytes("1234"))).isFalse();
+        assertThat(wanted.matchesDecoded(bytes("825373492"))).isTrue();
+    }
+
+    @Test
     void typedUuidMatchesInEitherCase() {
         String lower = "4bf92f35-77b3-4da6-a3ce-929d0e0e4736";
         String upper = "4BF92F35-77B3-4DA6-A3CE-929D0E0E4736";

@@ -104,7 +104,8 @@ public final class RecordCriteria implements RecordSelection {
 
     private boolean hasKey(KeySearch wanted, Record entry, Consumer<String> problems) {
         KeyReader.Key found = keys.read(entry);
-        if (!Collections.disjoint(found.texts(), wanted.forms())) {
+        if ((entry.hasKey() && wanted.forms().contains(entry.key()))
+                || !Collections.disjoint(found.texts(), wanted.texts())) {
             return true;
         }
         found.problem().ifPresent(problems);

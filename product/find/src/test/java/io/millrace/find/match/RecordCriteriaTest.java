@@ -87,6 +87,15 @@ class RecordCriteriaTest {
     }
 
     @Test
+    void doesNotTakeTheContentOfAKeyForABinaryInteger() {
+        RecordCriteria criteria = RecordCriteria.of(query("", "825373492"), schemas(MISSING, 0));
+
+        assertThat(Stream.of(new byte[] {0x31, 0x32, 0x33, 0x34}, new byte[] {'"', '1', '2', '3', '4', '"'}))
+                .map(key -> outcome(criteria, entry(key, new byte[] {'v'})))
+                .containsExactly("match", "other");
+    }
+
+    @Test
     void reportsAKeyThatMayBeATextOfTwoLetters() {
         List<String> problems = new ArrayList<>();
         Record entry = entry(HexFormat.of().parseHex("000000004d044e4c"), new byte[] {'v'});

@@ -118,7 +118,7 @@ public final class ActivityRows {
      * The position of a group in one partition. Offsets and lag are {@link #NONE} if a broker that knows them does not answer.
      *
      * @param committedOffset for a share group, its start offset
-     * @param lagMs age of the oldest record that the group has not consumed
+     * @param lagMs age of the next record that the group has not consumed
      * @param type classic, consumer, share or streams
      * @param uncommitted whether the group reads the partition, but has no offset in it. Its lag is then 0 if the partition is empty,
      *     and otherwise unknown

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         header = "Show which groups are behind, in records and in time.",
         description = """
         Shows one row for each group and topic, or for each partition of one group. BEHIND
-        is the age of the oldest record after the committed offset. A share group's lag is its
+        is the age of the first record after the committed offset. A share group's lag is its
         unfinished records. An assigned partition without an offset has no known lag: a total
         that leaves one out ends with '+'.\
         """,

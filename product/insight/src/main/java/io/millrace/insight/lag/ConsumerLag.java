@@ -42,7 +42,7 @@ public final class ConsumerLag {
 
     private volatile long recheckedMs;
 
-    /** @param searchTime time for finding the oldest unread records. The age of the remaining ones is {@link #UNKNOWN} */
+    /** @param searchTime time for finding the next unread records. The age of the remaining ones is {@link #UNKNOWN} */
     public ConsumerLag(LeaderLogs logs, Duration searchTime) {
         this.logs = logs;
         this.searchTime = searchTime;
@@ -52,8 +52,8 @@ public final class ConsumerLag {
      * Lag of a group in one partition.
      *
      * @param committed negative if the group has no offset; {@code records} and {@code behindMs} are 0 then
-     * @param records number of offsets from the oldest unread record to the end; 0 unless it {@link #isKnown}
-     * @param behindMs time since the oldest record that the group has not consumed was written; 0 without lag,
+     * @param records number of offsets from the next unread record to the end; 0 unless it {@link #isKnown}
+     * @param behindMs age of that record's timestamp; 0 without lag,
      *     {@link #UNKNOWN} if it could not be read
      */
     public record PartitionLag(TopicPartition partition, long committed, Range range, long records, long behindMs) {

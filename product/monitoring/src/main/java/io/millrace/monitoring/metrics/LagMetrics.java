@@ -73,7 +73,7 @@ final class LagMetrics implements MetricsSource {
                 .forEach(lag -> metrics.sample(lag.total().leftOut(), "group", lag.group(), "topic", lag.topic()));
         metrics.gauge(
                 "millrace_consumer_lag_seconds",
-                "Time since the oldest record that a group has not consumed was written.");
+                "Age of the next unread record of a group, in the partition where it is highest.");
         lags.stream()
                 .filter(lag -> lag.hasOffsets() && lag.total().behindMs() != ConsumerLag.UNKNOWN)
                 .forEach(lag -> metrics.sample(

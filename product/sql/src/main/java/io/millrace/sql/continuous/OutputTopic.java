@@ -126,9 +126,9 @@ final class OutputTopic {
 
     private static QueryException lettersDenied(String topic, @Nullable Throwable cause) {
         return QueryException.failed(
-                "Not authorized: the query needs Write on the topic '" + topic
-                        + "' for the records that it cannot use, such as"
-                        + " late ones. Name another topic with --dead-letters, or allow it with: millrace acl add --user USER --topic "
+                "Not authorized: dead letters need Write on the topic '" + topic
+                        + "', and Create if it is missing."
+                        + " Name another topic with --dead-letters, or allow it with: millrace acl add --user USER --topic "
                         + topic + " --write --create",
                 cause);
     }

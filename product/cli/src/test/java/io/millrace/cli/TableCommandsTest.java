@@ -315,6 +315,30 @@ class TableCommandsTest {
     }
 
     @Test
+    void resultThatADoubleWouldRoundIsADeadLetterUnlessTheQueryCastsIt() throws IOException {
+        root.run("topic create sums");
+        produce(
+                "sums",
+                "{'n':19.99,'x':0.10000000000000001}",
+                "{'n':3,'x':0.30000000000000004}",
+                "{'n':1.000000000000000001,'x':1e300}");
+        assertThat(root.run(create("rounded") + " --once", "--sql", "SELECT value.n + 1 AS n, value.x FROM sums"))
+                .contains("has 2 row(s)", "lacks 1 record(s)", "would round");
+        assertThat(root.run(
+                        create("doubles") + " --once", "--sql", "SELECT (value.n + 1)::DOUBLE AS n, value.x FROM sums"))
+                .contains("has 3 row(s)");
+    }
+
+    @Test
+    void computedInfinityStaysADouble() throws IOException {
+        root.run("topic create rates");
+        produce("rates", "{'n':0}", "{'n':4}");
+        root.run(create("rates") + " --once", "--sql", "SELECT value.n::DOUBLE * 1e308 AS r FROM rates");
+        assertThat(root.run("sql --json", "SELECT concat_ws(' ', typeof(max(r)), max(r)) AS t FROM iceberg.rates"))
+                .contains("DOUBLE inf");
+    }
+
+    @Test
     void filesLackTheSaltOfAMask() throws IOException {
         root.run("topic create people");
         produce("people", "{'email':'ann@example.com'}");

@@ -8,6 +8,7 @@ import io.millrace.formats.schema.NamedBranch;
 import io.millrace.formats.schema.UnpairedSurrogates;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.math.MathContext;
 import java.math.RoundingMode;
 import java.time.DateTimeException;
 import java.time.LocalDate;
@@ -90,6 +91,17 @@ final class ColumnValues {
         }
         boolean fits = isInteger(number) ? isExactAsDouble(number) : Double.isFinite(number.doubleValue());
         return fits ? Double.toString(number.doubleValue()) : null;
+    }
+
+    /** Returns true if the nearest double does not give these digits back. It gives back both 0.1 and 0.10000000000000001. */
+    static boolean losesDigitsAsDouble(BigDecimal number) {
+        double nearest = number.doubleValue();
+        return !Double.isFinite(nearest)
+                || (BigDecimal.valueOf(nearest).compareTo(number) != 0
+                        && new BigDecimal(nearest)
+                                        .round(new MathContext(number.precision()))
+                                        .compareTo(number)
+                                != 0);
     }
 
     static boolean isInteger(Number number) {

@@ -14,7 +14,7 @@ public final class QueryColumns {
     private QueryColumns() {}
 
     /**
-     * Returns the types of the selected times, and of the numbers that the query casts. Without a cast, the BIGINT 3 may precede the DECIMAL 12.5.
+     * Returns the types of the selected times and doubles, and of the numbers that the query casts. Without a cast, the BIGINT 3 may precede the DECIMAL 12.5.
      *
      * @param sqlTypes those that each field has had so far
      */
@@ -39,6 +39,7 @@ public final class QueryColumns {
             case "TIMESTAMP WITH TIME ZONE" -> Optional.of(Types.TimestampType.withZone());
             case "TIMESTAMP" -> Optional.of(Types.TimestampType.withoutZone());
             case "DATE" -> Optional.of(Types.DateType.get());
+            case "DOUBLE" -> Optional.of(Types.DoubleType.get()); // a sample would take Infinity for text
             case "TINYINT", "SMALLINT", "INTEGER", "BIGINT" ->
                 isCast ? Optional.of(Types.LongType.get()) : Optional.empty();
             default -> Optional.empty();

@@ -9,6 +9,7 @@ import io.millrace.formats.schema.UnpairedSurrogates;
 import io.millrace.tables.TableException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -49,6 +50,7 @@ public final class RowEncoder {
     private long sampledObjects;
     private long sampledOthers;
     private boolean wantsValueColumn;
+    private boolean roundsFractions = true;
 
     private record Unknown(int struct, String name, String path, Object value) {}
 
@@ -63,10 +65,15 @@ public final class RowEncoder {
         return schema;
     }
 
+    /** Makes a fraction a misfit if its {@code double} column would round it. The JSON of a query can hold exact decimals. */
+    public void refuseRounding() {
+        roundsFractions = false;
+    }
+
     /** Returns the line for a value that is a JSON object and needs no conversion, or else null. */
     public byte @Nullable [] copy(ConsumerRecord<byte[], byte[]> entry, @Nullable String key) throws MisfitException {
         byte[] value = entry.value();
-        if (!verbatim.fits(row, value)) {
+        if (!roundsFractions || !verbatim.fits(row, value)) {
             return null;
         }
         byte[] start = write(entry, key, _ -> {});
@@ -242,6 +249,14 @@ public final class RowEncoder {
     }
 
     private void writeScalar(Type type, Object value, JsonGenerator out) throws IOException, MisfitException {
+        if (!roundsFractions
+                && type instanceof Types.DoubleType
+                && value instanceof BigDecimal number
+                && ColumnValues.losesDigitsAsDouble(number)) {
+            throw new MisfitException("The field " + pathText() + " has the value " + excerpt(value)
+                    + ", which its column of type double would round. Cast it to DOUBLE in the query, or select it"
+                    + " as a new column with a cast to DECIMAL(P,S)");
+        }
         if (!ColumnValues.write(type, value, out)) {
             throw new MisfitException(
                     type.typeId() == Type.TypeID.STRING

@@ -70,6 +70,9 @@ final class RowBatch implements AutoCloseable {
         this.values = new RecordValues(conversion.decoding());
         this.marks = new HashMap<>(starts);
         conversion.columns().forEach(encoder::choose);
+        if (conversion.query().isPresent()) {
+            encoder.refuseRounding();
+        }
         this.spool = new RowSpool(parquet, commits.current().spec());
     }
 

@@ -204,6 +204,11 @@ class SameCareTest {
                 "configure-broker",
                 form.apply("User:successor"),
                 "super.users=User:successor;User:ANONYMOUS");
+        assertSame(
+                "config set super.users=User:ANONYMOUS,User:successor",
+                "configure-broker",
+                form.apply("User:ANONYMOUS,User:successor"),
+                "super.users=User:ANONYMOUS;User:successor instead");
         assertThat(command("config set super.users=User:successor").isRefused()).isTrue();
         assertThat(console("configure-broker", form.apply("User:successor")).isRefused())
                 .isTrue();

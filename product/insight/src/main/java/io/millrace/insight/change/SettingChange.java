@@ -107,11 +107,18 @@ public record SettingChange(ConfigResource resource, Map<String, String> set, Li
             throw new InvalidChangeException(
                     "This would take full access from " + user + ", as whom you are logged in. Set "
                             + BrokerAclKeys.SUPER_USERS + '='
-                            + after(BrokerAclKeys.SUPER_USERS)
-                                    .map(value -> value.strip() + ';')
-                                    .orElse("") + user
+                            + proposal(user)
                             + " instead. To give up the access, remove " + user + " as another super user.");
         }
+    }
+
+    /** Returns the new value with a user added. A comma is a part of a name, so one between two principals was meant as a semicolon. */
+    private String proposal(String user) {
+        String entered = after(BrokerAclKeys.SUPER_USERS).orElse("").replaceAll(",\\s*(?=User:|Group:)", ";");
+        if (principals(entered).anyMatch(user::equals)) {
+            return entered;
+        }
+        return entered.isBlank() ? user : entered.strip() + ';' + user;
     }
 
     /** The sources add up. A value of one broker does not count for a change of all, because the others may lack it. */

@@ -7,12 +7,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.BootstrapConfiguration;
 import org.apache.kafka.clients.ClientRequest;
+import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.ManualMetadataUpdater;
@@ -25,6 +27,7 @@ import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.network.KafkaChannel;
 import org.apache.kafka.common.network.NetworkReceive;
 import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.network.Selector;
@@ -46,6 +49,10 @@ public final class RequestClients implements AutoCloseable {
     private final Queue<Client> idle = new ConcurrentLinkedQueue<>();
 
     private record Client(NetworkClient network, Selector selector, ResponseBuffers buffers) {}
+
+    private interface Exchange {
+        ClientResponse run(Client connected) throws IOException;
+    }
 
     public RequestClients(Map<String, Object> properties) {
         Map<String, Object> all = new HashMap<>(properties);
@@ -92,6 +99,57 @@ public final class RequestClients implements AutoCloseable {
 
     /** @throws ResponseBuffers.Refused if the response has to wait for memory */
     public AbstractResponse send(Node broker, AbstractRequest.Builder<?> request) {
+        return exchange(broker, borrowed -> {
+            NetworkClient client = borrowed.network();
+            ClientRequest sent = client.newClientRequest(broker.idString(), request, Time.SYSTEM.milliseconds(), true);
+            return NetworkClientUtils.sendAndReceive(client, sent, Time.SYSTEM);
+        });
+    }
+
+    /** Like {@link #send}, but the time limit starts again whenever bytes arrive. On a slow link, a large response could never meet a fixed limit. */
+    public AbstractResponse download(Node broker, AbstractRequest.Builder<?> request) {
+        return exchange(broker, borrowed -> receiveWhileBytesArrive(borrowed, broker.idString(), request));
+    }
+
+    private ClientResponse receiveWhileBytesArrive(Client borrowed, String node, AbstractRequest.Builder<?> request)
+            throws IOException {
+        NetworkClient client = borrowed.network();
+        var silence = Time.SYSTEM.timer(timeoutMs());
+        long startMs = silence.currentTimeMs();
+        ClientRequest sent = client.newClientRequest(node, request, startMs, true, Integer.MAX_VALUE, null);
+        client.send(sent, startMs);
+        int received = 0;
+        while (silence.notExpired()) {
+            for (ClientResponse response : client.poll(silence.remainingMs(), silence.currentTimeMs())) {
+                if (response.requestHeader().correlationId() == sent.correlationId()) {
+                    return requireBody(response);
+                }
+            }
+            int bytes = Optional.ofNullable(borrowed.selector().channel(node))
+                    .map(KafkaChannel::currentReceive)
+                    .map(NetworkReceive::bytesRead)
+                    .orElse(0);
+            silence.update();
+            if (bytes > received) {
+                received = bytes;
+                silence.reset(timeoutMs());
+            }
+        }
+        client.close(node);
+        throw new IOException("No bytes have arrived for " + timeoutMs() + " ms");
+    }
+
+    private static ClientResponse requireBody(ClientResponse response) throws IOException {
+        if (response.wasDisconnected()) {
+            throw new IOException("The connection was closed before the response was read");
+        }
+        if (response.versionMismatch() != null) {
+            throw response.versionMismatch();
+        }
+        return response;
+    }
+
+    private AbstractResponse exchange(Node broker, Exchange exchange) {
         Client borrowed = Objects.requireNonNullElseGet(idle.poll(), this::create);
         NetworkClient client = borrowed.network();
         try {
@@ -100,8 +158,7 @@ public final class RequestClients implements AutoCloseable {
             if (!NetworkClientUtils.awaitReady(client, broker, Time.SYSTEM, timeoutMs())) {
                 throw new TimeoutException("Cannot connect to " + broker.host() + ':' + broker.port());
             }
-            ClientRequest sent = client.newClientRequest(broker.idString(), request, Time.SYSTEM.milliseconds(), true);
-            return NetworkClientUtils.sendAndReceive(client, sent, Time.SYSTEM).responseBody();
+            return exchange.run(borrowed).responseBody();
         } catch (IOException e) {
             borrowed.buffers().rethrowRefusal();
             throw new DisconnectException(broker.host() + ':' + broker.port() + ": " + e.getMessage(), e);

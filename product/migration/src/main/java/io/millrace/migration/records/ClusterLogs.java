@@ -134,7 +134,7 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
         return producers;
     }
 
-    /** Sends a fetch that names topics by their ids. */
+    /** Sends a fetch that names topics by their ids. It waits as long as bytes of the response keep arriving. */
     public FetchResponseData fetch(Node leader, FetchRequestData request) {
         var builder = new AbstractRequest.Builder<FetchRequest>(ApiKeys.FETCH, FETCH_BY_ID_VERSION) {
             @Override
@@ -142,7 +142,7 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
                 return new FetchRequest(request, version);
             }
         };
-        return ((FetchResponse) clients.send(leader, builder)).data();
+        return ((FetchResponse) clients.download(leader, builder)).data();
     }
 
     /** Sends a request that Kafka's admin client cannot build. */

@@ -17,6 +17,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.internals.Topic;
 
 /** The settings and steps that make a share group a queue, for {@code queue create} and {@code apply}. */
@@ -100,6 +101,8 @@ public final class QueueSetup {
                             + " is not set up, because retention would not spare its jobs. You need READ on the group and on topic "
                             + jobs + ", which 'millrace acl add' grants: " + e.getMessage(),
                     e);
+        } catch (PolicyViolationException e) {
+            throw new PolicyViolationException("Queue " + group + " is not set up. " + e.getMessage(), e);
         } catch (ApiException e) {
             return Optional.of("Retention spares the jobs of topic " + jobs
                     + ", and the group shows them, only after its first worker has connected: " + e.getMessage());

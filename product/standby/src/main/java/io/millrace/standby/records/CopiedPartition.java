@@ -279,8 +279,8 @@ final class CopiedPartition {
         var requests = new ImportRequests(end);
         long firstStart = end == 0 ? sourceStart : 0;
         long gapEnd = Math.min(sourceStart, next);
-        if (gapEnd > end) {
-            coverDeleted(requests, gapEnd);
+        if (gapEnd > end && !coverDeleted(requests, gapEnd)) {
+            return Optional.empty();
         }
         batches.forEach(requests::add);
         CompletableFuture<Errors> last = NO_APPEND;
@@ -317,10 +317,22 @@ final class CopiedPartition {
                 && OutdatedLog.hasOldEnd(log(), nowMs, keptMs);
     }
 
-    /** The markers of open transactions may be among the deleted records, so these are aborted. */
-    private void coverDeleted(ImportRequests requests, long gapEnd) {
+    /**
+     * The markers of open transactions may be among the deleted records, so these are aborted. Stops the copy and returns false if the gap has too
+     * few offsets for that: a producer's next commit would otherwise also commit records that it has aborted.
+     */
+    private boolean coverDeleted(ImportRequests requests, long gapEnd) {
         long offset = end;
         if (end > 0) {
+            List<LogProducer> open = log().producers().join().stream()
+                    .filter(producer -> producer.transactionStart() >= 0)
+                    .toList();
+            if (open.size() > gapEnd - end) {
+                stop("The primary has deleted the offsets " + end + " to " + (gapEnd - 1)
+                        + " before they were copied, so the results of " + open.size() + " transactions are unknown."
+                        + ADVICE);
+                return false;
+            }
             LOG.warn(
                     "{}: the primary has deleted the offsets {} to {} before they were copied",
                     name(),
@@ -330,13 +342,12 @@ final class CopiedPartition {
                 var _ = metadata.submit(new MetadataCommand.ChangeState(
                         StateParts.COPY_GAPS.set(name(), new CopyGap(end, gapEnd - 1))));
             }
-            for (LogProducer producer : log().producers().join()) {
-                if (producer.transactionStart() >= 0 && offset < gapEnd) {
-                    requests.add(RawBatches.abortMarker(offset++, producer.producerId(), producer.epoch()));
-                }
+            for (LogProducer producer : open) {
+                requests.add(RawBatches.abortMarker(offset++, producer.producerId(), producer.epoch()));
             }
         }
         requests.skipTo(gapEnd);
+        return true;
     }
 
     /** A new copy starts where the primary does. */

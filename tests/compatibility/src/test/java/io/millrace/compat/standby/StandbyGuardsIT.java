@@ -275,6 +275,7 @@ class StandbyGuardsIT {
                 assertCommitIsRefused(target, copied);
             }
             assertGroupsCannotBeRemoved(target);
+            assertQueueCannotBeCreatedAgain(west);
             assertThat(west.millrace("group", "delete", "ann").assertFailed().err())
                     .contains("is a standby");
             assertThat(west.millrace("group", "delete", "ann", "--topic", "orders")
@@ -314,6 +315,13 @@ class StandbyGuardsIT {
                     .atMost(Region.LIMIT)
                     .untilAsserted(() -> assertThat(committed(source, "bob")).containsExactly(0L));
         }
+    }
+
+    private static void assertQueueCannotBeCreatedAgain(Region standby) {
+        assertThat(standby.millrace("queue", "create", QUEUES.getFirst(), "--topic", "orders")
+                        .assertFailed()
+                        .err())
+                .contains("is not set up");
     }
 
     private static void assertGroupsCannotBeRemoved(Admin admin) {
@@ -358,6 +366,35 @@ class StandbyGuardsIT {
                         .allMatch(each -> each.value().equals(Long.toString(each.offset())));
             }
             west.millrace("standby", "promote").assertSucceeded();
+        }
+    }
+
+    @Test
+    void stopsATopicIfAGapHidesWhichOfItsTransactionsWasAborted() {
+        try (var east = Region.single("marker-east");
+                var west = Region.single("marker-west");
+                var aborting = east.clients().producer(Map.of("transactional.id", "aborting"));
+                var other = east.clients().producer(Map.of("transactional.id", "other"));
+                Admin admin = east.clients().admin()) {
+            east.write("orders", List.of("first"));
+            west.follow(east);
+            for (var producer : List.of(other, aborting)) {
+                producer.initTransactions();
+                producer.beginTransaction();
+                assertThat(producer.send(new ProducerRecord<>("orders", "open")))
+                        .succeedsWithin(Region.LIMIT);
+            }
+            west.awaitCut();
+            west.kill();
+            aborting.abortTransaction();
+            aborting.beginTransaction();
+            assertThat(aborting.send(new ProducerRecord<>("orders", "next"))).succeedsWithin(Region.LIMIT);
+            done(admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(4)))
+                    .all());
+            aborting.commitTransaction();
+            west.startAgain();
+
+            west.awaitStatus("the offsets 3 to 3", "the results of 2 transactions are unknown");
         }
     }
 

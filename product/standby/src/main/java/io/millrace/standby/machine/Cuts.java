@@ -34,9 +34,13 @@ final class Cuts {
     private static final long COMPLETE_INTERVAL_MS_MIN = 5_000;
     private static final long COMPLETE_INTERVAL_MS_MAX = 600_000;
 
+    /** While a cut waits for its records, new groups are looked for at this interval. */
+    private static final long NEW_GROUPS_INTERVAL_MS = 5_000;
+
     private final Situation at;
     private final CopiedTopics topics;
     private Optional<Taken> pending = Optional.empty();
+    private long newGroupsDueMs;
 
     /**
      * @param primary as it was before the cut
@@ -155,6 +159,7 @@ final class Cuts {
                                     ? ifUseless.apply(after)
                                     : new Step.CopySchemas(() -> {
                                         pending = Optional.of(taken);
+                                        newGroupsDueMs = at.now.steadyMs() + NEW_GROUPS_INTERVAL_MS;
                                         return measureEnds(() -> saveIfReached(taken, after, then));
                                     }));
                 }));
@@ -198,8 +203,11 @@ final class Cuts {
             }
         }
         if (!isReached) {
+            if (at.now.steadyMs() >= newGroupsDueMs) {
+                return startNewGroups(taken, primary, () -> then.apply(Optional.empty()));
+            }
             uncovered.removeAll(taken.started());
-            return GroupFollowing.start(at, taken.cut(), uncovered, () -> {
+            return GroupFollowing.start(at, taken.cut(), uncovered, _ -> {
                 taken.started().addAll(uncovered);
                 return then.apply(Optional.empty());
             });
@@ -210,6 +218,38 @@ final class Cuts {
                 leftOut,
                 incomplete -> at.markIncomplete(
                         incomplete, () -> save(taken, primary, ends, () -> then.apply(Optional.of(ends)))));
+    }
+
+    /** Starts the groups whose first commit in a partition came after the saved cut. The pending cut gets them too, or it would remove them again. */
+    private Step startNewGroups(Taken taken, Primary primary, Supplier<Step> then) {
+        newGroupsDueMs = at.now.steadyMs() + NEW_GROUPS_INTERVAL_MS;
+        List<String> ids = new ArrayList<>();
+        Set<TopicPartition> copied = new LinkedHashSet<>();
+        topics.covered(primary).forEach((name, source) -> {
+            if (CopyQueries.isCopyOf(at.image(), name, primary) && !at.found.stopped.contains(name)) {
+                ids.add(source.id());
+                copied.addAll(CopyQueries.partitions(name, source.partitions()));
+            }
+        });
+        copied.retainAll(at.found.ownEnds.keySet());
+        return new Step.TakeCut(
+                Step.Side.OTHER,
+                ids,
+                later -> PeerContact.describe(
+                        at,
+                        false,
+                        after -> PeerContact.requireHistory(
+                                at,
+                                after.count(),
+                                () -> GroupFollowing.start(at, later, copied, started -> {
+                                    pending = Optional.of(new Taken(
+                                            taken.cut().withMissing(started),
+                                            taken.primary(),
+                                            taken.stable(),
+                                            taken.timeMs(),
+                                            taken.started()));
+                                    return then.get();
+                                }))));
     }
 
     private SavedCut.Point saved(TopicPartition partition) {

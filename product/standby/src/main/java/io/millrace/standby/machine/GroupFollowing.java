@@ -69,24 +69,32 @@ final class GroupFollowing {
     }
 
     /**
-     * Starts the primary's groups at the beginning of partitions that no saved cut covers. A forced promotion keeps the records that have arrived
+     * Starts the primary's groups at the beginning of the partitions in which they have no offset here. A forced promotion keeps the records that have arrived
      * there, and a group without an offset could skip them. The real offsets wait for the cut, because they may belong to its transactions.
+     *
+     * @param then gets the groups of these partitions, each at the beginning
      */
-    static Step start(Situation at, ClusterCut cut, Set<TopicPartition> uncovered, Supplier<Step> then) {
+    static Step start(
+            Situation at, ClusterCut cut, Set<TopicPartition> partitions, Function<List<GroupProgress>, Step> then) {
         List<GroupProgress> readers = withoutSavedCut(cut.groups()).stream()
-                .filter(group -> !Collections.disjoint(group.positions().keySet(), uncovered))
+                .filter(group -> !Collections.disjoint(group.positions().keySet(), partitions))
                 .toList();
         return readers.isEmpty()
-                ? then.get()
+                ? then.apply(List.of())
                 : at.offsets(
                         Step.Side.OTHER,
                         Step.Bound.START,
-                        List.copyOf(uncovered),
+                        List.copyOf(partitions),
                         starts -> claim(
                                 at,
                                 readers,
                                 () -> readOwn(
-                                        at, present -> edit(additions(present, readers, starts), _ -> then.get()))));
+                                        at,
+                                        present -> edit(
+                                                additions(present, readers, starts),
+                                                _ -> then.apply(readers.stream()
+                                                        .map(group -> group.within(starts))
+                                                        .toList())))));
     }
 
     /** Leaves alone the offsets that a group has, as in a former primary, and a group of the other type. The cut replaces both. */

@@ -26,7 +26,9 @@ final class PlannedSwitch {
     /** Open transactions get this time to commit the records that they have. */
     private static final long GRACE_MS = 1_000;
 
-    private static final long PROBE_INTERVAL_MS = 60_000;
+    /** A drill shows the result of the last probe. A real switch probes again. */
+    private static final long PROBE_INTERVAL_MS = 15_000;
+
     private static final long FAILED_PROBE_INTERVAL_MS = 20_000;
     private static final Step.End SOON = new Step.End("", 50);
 

@@ -33,7 +33,7 @@ public record ProbeClusterOperation() implements Operation<ProbeClusterCall.Requ
         return Permission.onCluster(AclOperation.ALTER, AclOperation.ALTER_CONFIGS);
     }
 
-    /** It changes nothing, and a standby repeats it every minute. */
+    /** It changes nothing, and a standby repeats it several times a minute. */
     @Override
     public List<String> audited(ProbeClusterCall.Request request) {
         return List.of();

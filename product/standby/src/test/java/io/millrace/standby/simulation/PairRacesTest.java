@@ -139,6 +139,32 @@ class PairRacesTest {
         assertThat(west.disk.groups).containsEntry("readers", beginning).containsEntry("queue", beginning);
     }
 
+    @Test
+    void groupThatAppearsWhileACutWaitsStaysAtTheBeginningUntilACutHasIt() {
+        var _ = rounds();
+        var fresh = new TopicPartition("fresh", 0);
+        east.createTopic(fresh.topic(), 1, Map.of());
+        for (int count = 0; count < 5; count++) {
+            assertThat(east.write(fresh, ModelLog.NO_TRANSACTION)).isTrue();
+        }
+        for (int count = 0; count < 5; count++) {
+            west.director.finishRound();
+        }
+        assertThat(east.write(fresh, ModelLog.NO_TRANSACTION)).isTrue();
+        var position = new GroupProgress.Position(1, "", List.of());
+        assertThat(east.commit("late", fresh, position)).isTrue();
+        pair.nowMs += 5_000;
+        west.director.finishRound();
+
+        var beginning = Map.of(fresh, new GroupProgress.Position(0, "", List.of()));
+        assertThat(west.disk.groups).containsEntry("late", beginning);
+        west.copyRecords(fresh, 5);
+        west.director.finishRound();
+        assertThat(west.disk.groups).containsEntry("late", beginning);
+        var _ = rounds();
+        assertThat(west.disk.groups).containsEntry("late", Map.of(fresh, position));
+    }
+
     /** Only a cut shows that the leaders on other brokers have truncated their logs, which opens transactions again. */
     @Test
     void promotionTakesACutBeforeItLooksForOpenTransactions() {
@@ -262,11 +288,11 @@ class PairRacesTest {
     }
 
     @Test
-    void probesTheWayBackAfterTheFirstCutThenEachMinuteAndSoonerAfterAFailure() {
+    void probesTheWayBackAfterTheFirstCutThenRegularlyAndLaterAfterAFailure() {
         assertThat(round()).noneMatch(Step.Probe.class::isInstance);
         assertThat(rounds()).anyMatch(Step.Probe.class::isInstance);
         pair.isOneWay = true;
-        for (long intervalMs : List.of(60_000L, 20_000L)) {
+        for (long intervalMs : List.of(15_000L, 20_000L)) {
             pair.nowMs += intervalMs - 1;
             assertThat(rounds()).noneMatch(Step.Probe.class::isInstance);
             pair.nowMs++;

@@ -13,13 +13,6 @@ public final class BackgroundRate {
     private static final int BYTES_PER_APPENDED_BYTE = 6;
 
     private static final double SLOW_FACTOR = 1.5;
-
-    /** On a fast disk, any other write makes a flush slower by that factor. Producers do not notice less than this. */
-    private static final double SLOW_NANOS_MIN = 2_000_000;
-
-    /** Like TCP's window, the rate of new work doubles until it meets the limit of the disk. */
-    private static final double FIRST_GROWTH = 2;
-
     private static final double GROWTH = 1.1;
     private static final double BURST_SECONDS = 0.02;
 
@@ -35,7 +28,6 @@ public final class BackgroundRate {
     private Totals before = new Totals(0, 0, 0);
     private double usualFlushNanos;
     private double spare = SPARE_MIN;
-    private double growth = FIRST_GROWTH;
     private double bytesPerSecond = Double.MAX_VALUE;
     private long usedBytes;
 
@@ -68,16 +60,12 @@ public final class BackgroundRate {
 
     private void adapt(double flushNanos) {
         boolean needsMore = usedBytes > bytesPerSecond / 2;
-        if (flushNanos > Math.max(SLOW_FACTOR * usualFlushNanos, usualFlushNanos + SLOW_NANOS_MIN)) {
+        if (flushNanos > SLOW_FACTOR * usualFlushNanos) {
             spare /= 2;
-            growth = GROWTH;
         } else {
-            spare = needsMore ? spare * growth : spare / GROWTH;
+            spare = needsMore ? spare * GROWTH : spare / GROWTH;
         }
         spare = Math.max(SPARE_MIN, spare);
-        if (usedBytes == 0 && spare == SPARE_MIN) {
-            growth = FIRST_GROWTH;
-        }
         int seconds = usedBytes > SPARE_MIN / 2 ? BUSY_SECONDS : IDLE_SECONDS;
         usualFlushNanos += (flushNanos - usualFlushNanos) / (usualFlushNanos == 0 ? 1 : seconds);
     }

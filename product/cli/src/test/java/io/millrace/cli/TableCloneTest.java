@@ -57,6 +57,19 @@ class TableCloneTest {
     }
 
     @Test
+    void refusesADefaultLocationThatItCannotRead() throws IOException {
+        Path directory = Path.of("millrace-tables").toAbsolutePath();
+        try (BrokerServer broker = start("original")) {
+            Files.createDirectories(directory.resolve("unreadable/metadata/millrace.latest"));
+
+            assertThat(produce(broker, 1).run(ExitCode.FAILED, "table create unreadable --topic orders --once"))
+                    .contains("Cannot check whether", "--location file://" + directory.resolve("unreadable"));
+        } finally {
+            Utils.delete(directory.toFile());
+        }
+    }
+
+    @Test
     void copyChangesNoFileUntilItTakesTheTableOverAndThenTheOriginalChangesNone() throws IOException {
         String create = "table create orders --once --column n=long --location " + files.resolve("table");
         try (BrokerServer original = start("original")) {

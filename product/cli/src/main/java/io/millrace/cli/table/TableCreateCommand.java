@@ -204,7 +204,7 @@ final class TableCreateCommand extends ResultCommand {
                         "The connector '" + connector + "' exists, and is no table. Choose another name.");
             }
             String state = connectors
-                    .put(connector, config(place.resolve(admin, name, false)), true)
+                    .put(connector, config(place.resolve(admin, name)), true)
                     .verdict()
                     .state();
             printResult(

@@ -11,6 +11,7 @@ import io.millrace.metadata.config.keys.BrokerRemoteKeys;
 import io.millrace.metadata.state.StoredTable;
 import io.millrace.tables.catalog.ClusterCatalog;
 import io.millrace.tables.file.TableFiles;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Comparator;
@@ -71,12 +72,8 @@ final class TablePlaceOptions {
             description = "Namespace in that catalogue. Default: ${DEFAULT-VALUE}.")
     String namespace = TableNames.NAMESPACE;
 
-    /**
-     * Takes what the options leave open from the existing table, or else from the cluster's bucket.
-     *
-     * @param hasCredentials false if only a worker needs access to a bucket
-     */
-    StoredTable.Place resolve(Admin admin, String table, boolean hasCredentials) {
+    /** Takes what the options leave open from the existing table, or else from the cluster's bucket. */
+    StoredTable.Place resolve(Admin admin, String table) {
         if (catalog == null && (catalogConfig != null || !namespace.equals(TableNames.NAMESPACE))) {
             throw CliException.usage("--catalog-config and --namespace require --catalog URL.");
         }
@@ -93,26 +90,35 @@ final class TablePlaceOptions {
             return withOptions(known.get().place());
         }
         StoredTable.Place place = withOptions(ofCluster(admin, table));
-        if (hasCredentials || place.location().startsWith(TableFiles.DIRECTORY_SCHEME)) {
-            requireUnused(place);
-        }
+        requireUnused(place);
         return place;
     }
 
     /** A clone or a restored cluster has the default location of its original, whose table it would take over. */
     private static void requireUnused(StoredTable.Place place) {
+        boolean isUsed;
         try (TableFiles files = TableFiles.open(place)) {
-            if (ClusterCatalog.hasTable(files)) {
-                throw CliException.failed(
-                        "The default location already has a table, which another cluster may be writing."
-                                + " For a new table, choose another name or --location. To take that table over and continue it,"
-                                + " add: --location " + place.location()
-                                + (place.endpoint().isEmpty()
-                                        ? ""
-                                        : " --endpoint " + place.endpoint() + " --path-style " + place.pathStyle())
-                                + (place.region().isEmpty() ? "" : " --region " + place.region()));
-            }
+            isUsed = ClusterCatalog.hasTable(files);
+        } catch (UncheckedIOException unreadable) {
+            throw CliException.failed(
+                    "Cannot check whether the default location already has a table. Give this command access to it."
+                            + " If only the workers have access, and no other cluster writes a table there, add: "
+                            + asOptions(place) + ". The cause: " + unreadable.getMessage(),
+                    unreadable);
         }
+        if (isUsed) {
+            throw CliException.failed("The default location already has a table, which another cluster may be writing."
+                    + " For a new table, choose another name or --location. To take that table over and continue it,"
+                    + " add: " + asOptions(place));
+        }
+    }
+
+    private static String asOptions(StoredTable.Place place) {
+        return "--location " + place.location()
+                + (place.endpoint().isEmpty()
+                        ? ""
+                        : " --endpoint " + place.endpoint() + " --path-style " + place.pathStyle())
+                + (place.region().isEmpty() ? "" : " --region " + place.region());
     }
 
     private StoredTable.Place withOptions(StoredTable.Place defaults) {

@@ -216,7 +216,7 @@ record TableRun(
 
     private TableCatalog catalog(Admin admin, CatalogEntry entry) {
         TablePlaceOptions given = options.place;
-        StoredTable.Place place = given.resolve(admin, options.name, true);
+        StoredTable.Place place = given.resolve(admin, options.name);
         if (given.catalog == null) {
             return new ClusterCatalog(
                     entry,

@@ -140,6 +140,9 @@ final class ModelCluster {
         disk.origins.remove(topic);
         diverged.remove(topic);
         disk.groups.values().forEach(positions -> positions.keySet().removeIf(isGone));
+        // A group ends with its last offset, and its name is then free for the readers of a standby.
+        disk.received.removeIf(
+                group -> disk.groups.getOrDefault(group, Map.of()).isEmpty());
         disk.transactions.replaceAll((_, each) -> new ModelDisk.Transaction(
                 each.partitions().stream().filter(isGone.negate()).toList(), each.outcome()));
         keepSaved(isGone.negate());

@@ -53,7 +53,7 @@ public final class JournalReplay {
         /** Returns the base offset of the segment with a log's recovery point. */
         long settledSegment(TopicIdPartition log);
 
-        /** Whether a log's directory has records before its recovery point that were truncated since. */
+        /** Whether a log's directory has records before its recovery point that were truncated since. Several threads call this at once. */
         boolean hasReturnedRecords(TopicIdPartition log) throws IOException;
     }
 
@@ -105,19 +105,18 @@ public final class JournalReplay {
                         file.path());
             }
         }
-        try (var segments = new SegmentRestore(volume, logs, entryBytes)) {
-            JournalReader.Sink restore = entry -> {
-                if (entry.isDiscard()) {
-                    discards.computeIfPresent(entry.partition(), (_, left) -> left == 1 ? null : left - 1);
-                } else if (!discards.containsKey(entry.partition())) {
-                    segments.restore(entry);
-                }
-            };
-            for (FoundFile file : files) {
-                var _ = reader.read(file.path(), restore);
+        var segments = new SegmentRestore(volume, logs, entryBytes);
+        JournalReader.Sink restore = entry -> {
+            if (entry.isDiscard()) {
+                discards.computeIfPresent(entry.partition(), (_, left) -> left == 1 ? null : left - 1);
+            } else if (!discards.containsKey(entry.partition())) {
+                segments.restore(entry);
             }
-            restored = segments.finish();
+        };
+        for (FoundFile file : files) {
+            var _ = reader.read(file.path(), restore);
         }
+        restored = segments.finish();
     }
 
     /** Flushes the restored entries, and deletes the journal's files in the order that {@link SpareFiles} explains. */

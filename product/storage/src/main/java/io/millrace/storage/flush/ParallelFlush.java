@@ -53,6 +53,9 @@ final class ParallelFlush<T> {
         flushSome();
         await(done); // counts items, not helpers: one that starts late finds nothing to do
         Exception failed = failure.get();
+        if (failed instanceof IOException ofDisk) {
+            throw ofDisk; // its message tells a full disk from a broken one
+        }
         if (failed != null) {
             throw new IOException("a flush has failed", failed);
         }

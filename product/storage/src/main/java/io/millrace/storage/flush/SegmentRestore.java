@@ -14,23 +14,21 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
-import java.util.Set;
+import java.util.Optional;
 import org.apache.kafka.common.TopicIdPartition;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes entries of the journal into the segments that lack them. Entries of missing segments are ignored: a segment's name is durable before
  * the journal has anything of it, so the segment was deleted. Used by the thread that opens the log directory.
  *
  * <p>The journal has the entries of thousands of logs in turn. They are collected first, so that one read serves all adjacent entries of a log.
+ * Several logs are then restored in parallel, because after a loss of power each of those reads waits for the disk.
  *
  * <p>An older copy of a log with records that were truncated since gets no entries. Its end would match the leader's log, and hide them.
  */
-final class SegmentRestore implements AutoCloseable {
+final class SegmentRestore {
     /** It collects as many bytes as so many files of the journal hold. */
     private static final int COLLECTED_FILES_MAX = 4;
 
@@ -41,18 +39,13 @@ final class SegmentRestore implements AutoCloseable {
     private final Disk disk;
     private final JournalReplay.Logs logs;
     private final Map<TopicIdPartition, Log> seen = new LinkedHashMap<>();
-    private final Set<Path> restored = new LinkedHashSet<>();
-
-    /** The open segment of each log, the least recently used first. */
-    private final SequencedMap<Log, FileChannel> open = new LinkedHashMap<>(16, 0.75f, true);
 
     /** The bytes of the entries that the logs have collected. */
     private final ByteBuffer collected;
 
     private int collectedEntries;
-    private ByteBuffer present = ByteBuffer.allocate(0);
 
-    /** A log that has entries. */
+    /** A log that has entries. One thread uses it at a time. */
     private static final class Log {
         private final boolean isInDirectory;
         private final long settledTo;
@@ -60,11 +53,8 @@ final class SegmentRestore implements AutoCloseable {
         private final List<JournalEntry> entries = new ArrayList<>();
         private long endOffset = -1;
 
-        /** The segment of the last entry. */
-        private long baseOffset = -1;
-
-        /** Null if that segment is missing. */
-        private @Nullable Path file;
+        /** The files of the segments that have entries, by their base offsets. Empty for a missing segment. */
+        private final Map<Long, Optional<Path>> files = new LinkedHashMap<>();
 
         private boolean isCompared;
         private boolean isOlderCopy;
@@ -113,17 +103,23 @@ final class SegmentRestore implements AutoCloseable {
     }
 
     private void restoreCollected() throws IOException {
-        for (Log log : seen.values()) {
-            int from = 0;
-            while (from < log.entries.size() && !log.isOlderCopy) {
-                int to = endOfAdjacent(log.entries, from);
-                restoreAdjacent(log, log.entries.subList(from, to));
-                from = to;
-            }
-            log.entries.clear();
-        }
+        ParallelFlush.forEach(
+                seen.values().stream().filter(log -> !log.entries.isEmpty()).toList(),
+                this::restoreCollected,
+                Math.min(ParallelFlush.THREADS_MAX, volume.config().openFiles().forAppendsMax()),
+                volume.helpers());
         collected.clear();
         collectedEntries = 0;
+    }
+
+    private void restoreCollected(Log log) throws IOException {
+        int from = 0;
+        while (from < log.entries.size() && !log.isOlderCopy) {
+            int to = endOfAdjacent(log.entries, from);
+            restoreAdjacent(log, log.entries.subList(from, to));
+            from = to;
+        }
+        log.entries.clear();
     }
 
     /** Returns the index of the first entry that one read cannot cover together with that at {@code from}. */
@@ -145,12 +141,29 @@ final class SegmentRestore implements AutoCloseable {
 
     private void restoreAdjacent(Log log, List<JournalEntry> entries) throws IOException {
         JournalEntry first = entries.getFirst();
-        FileChannel segment = segmentOf(log, first);
-        if (segment == null) {
+        Optional<Path> file = log.files.computeIfAbsent(
+                first.segmentBaseOffset(),
+                base -> Optional.of(SegmentName.path(volume.pathOf(first.partition()), base, SegmentName.LOG))
+                        .filter(disk::exists));
+        if (file.isEmpty()) {
             return;
         }
-        read(segment, first.position(), (int) (end(entries.getLast()) - first.position()));
-        for (JournalEntry entry : entries) {
+        if (!log.isCompared) {
+            log.isCompared = true;
+            log.isOlderCopy = logs.hasReturnedRecords(first.partition());
+        }
+        try (FileChannel segment = disk.openToWrite(file.get())) {
+            writeMissing(log, entries, segment);
+        }
+    }
+
+    /** The segment mostly has the entries already if only the process ended, not the machine. */
+    private static void writeMissing(Log log, List<JournalEntry> adjacent, FileChannel segment) throws IOException {
+        int position = adjacent.getFirst().position();
+        ByteBuffer present = ByteBuffer.allocate((int) (end(adjacent.getLast()) - position));
+        var _ = Reads.fully(segment, present, position); // the file may end earlier
+        present.flip();
+        for (JournalEntry entry : adjacent) {
             ByteBuffer bytes = entry.bytes().slice();
             ByteBuffer found = present.slice(present.position(), Math.min(bytes.remaining(), present.remaining()));
             present.position(present.position() + found.remaining());
@@ -161,40 +174,6 @@ final class SegmentRestore implements AutoCloseable {
                 }
             }
         }
-    }
-
-    private @Nullable FileChannel segmentOf(Log log, JournalEntry entry) throws IOException {
-        if (log.baseOffset != entry.segmentBaseOffset()) {
-            close(open.remove(log));
-            log.baseOffset = entry.segmentBaseOffset();
-            Path file = SegmentName.path(volume.pathOf(entry.partition()), log.baseOffset, SegmentName.LOG);
-            log.file = disk.exists(file) ? file : null;
-        }
-        Path file = log.file;
-        FileChannel channel = open.get(log);
-        if (file == null || channel != null) {
-            return channel;
-        }
-        if (!log.isCompared) {
-            log.isCompared = true;
-            log.isOlderCopy = logs.hasReturnedRecords(entry.partition());
-        }
-        if (open.size() >= volume.config().openFiles().forAppendsMax()) {
-            close(open.pollFirstEntry().getValue());
-        }
-        channel = disk.openToWrite(file);
-        open.put(log, channel);
-        restored.add(file);
-        return channel;
-    }
-
-    /** Reads the bytes in the place of entries. They mostly equal the entries if only the process ended, not the machine. */
-    private void read(FileChannel segment, int position, int bytes) throws IOException {
-        if (present.capacity() < bytes) {
-            present = ByteBuffer.allocate(Math.max(bytes, JournalFile.ENTRY_BYTES_MAX));
-        }
-        var _ = Reads.fully(segment, present.clear().limit(bytes), position); // the file may end earlier
-        present.flip();
     }
 
     /** A lost sector has zeros, and a flipped bit changes one field. A batch of another leader differs in epoch and checksum. */
@@ -215,19 +194,9 @@ final class SegmentRestore implements AutoCloseable {
                 logs.journaled(id, log.endOffset);
             }
         });
-        return List.copyOf(restored);
-    }
-
-    @Override
-    public void close() throws IOException {
-        while (!open.isEmpty()) {
-            close(open.pollFirstEntry().getValue());
-        }
-    }
-
-    private static void close(@Nullable FileChannel channel) throws IOException {
-        if (channel != null) {
-            channel.close();
-        }
+        return seen.values().stream()
+                .flatMap(log -> log.files.values().stream())
+                .flatMap(Optional::stream)
+                .toList();
     }
 }

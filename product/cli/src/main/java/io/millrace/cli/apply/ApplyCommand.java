@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
         header = "Make topics, access, schemas and connectors match files.",
         description = """
         Checks everything before the first change, and can be repeated after a failure.
-        'millrace export' prints the format. With --dry-run, the exit code is 5 if something
+        'millrace export' prints the format. Strimzi's KafkaTopic files work, too. With --dry-run, the exit code is 5 if something
         would change.\
         """,
         footer = """

@@ -31,6 +31,7 @@ public final class DesiredFiles {
     private final Map<Section, Set<String>> prefixes = new EnumMap<>(Section.class);
     private final List<String> incomplete = new ArrayList<>();
     private final Set<String> errors = new LinkedHashSet<>();
+    private final StrimziTopics strimzi = new StrimziTopics();
     private Optional<DesiredState.NamedCluster> cluster = Optional.empty();
 
     private DesiredFiles() {}
@@ -76,8 +77,20 @@ public final class DesiredFiles {
             if (documents.isEmpty()) {
                 errors.add(InputFiles.name(file) + ":1: The file is empty. If that is intended, write {} into it.");
             }
-            documents.forEach(document -> addDocument(file, document.as(FileShape.FILE)));
+            for (YamlValue document : documents) {
+                if (StrimziTopics.isResource(document)) {
+                    collectingErrors(() -> addResources(file, document));
+                } else {
+                    addDocument(file, document.as(FileShape.FILE));
+                }
+            }
         });
+    }
+
+    private void addResources(Path file, YamlValue document) {
+        for (YamlValue resource : StrimziTopics.resources(document)) {
+            collectingErrors(() -> addEntry(file, Section.TOPICS, strimzi.entry(resource)));
+        }
     }
 
     private void addDocument(Path file, YamlValue document) {

@@ -121,13 +121,22 @@ record YamlValue(
 
     /** Returns this mapping, if it has no other fields than those of the shape. A file can also have any that start with x-. */
     YamlValue as(FileShape shape) {
+        return withOnly(shape.fields(), shape == FileShape.FILE);
+    }
+
+    /** Returns this mapping, if it has no other fields than these. */
+    YamlValue withOnly(List<String> fields) {
+        return withOnly(fields, false);
+    }
+
+    private YamlValue withOnly(List<String> fields, boolean allowsAnchors) {
         for (YamlValue entry : entries()) {
-            boolean isForAnchors = shape == FileShape.FILE && entry.name.startsWith("x-");
-            if (!isForAnchors && !shape.fields().contains(entry.name)) {
+            boolean isForAnchors = allowsAnchors && entry.name.startsWith("x-");
+            if (!isForAnchors && !fields.contains(entry.name)) {
                 throw entry.error("Unknown field '" + entry.name + "'. "
-                        + SimilarKeys.nearest(entry.name, shape.fields().stream())
+                        + SimilarKeys.nearest(entry.name, fields.stream())
                                 .map(field -> "Did you mean " + field + '?')
-                                .orElse("The fields here are: " + String.join(", ", shape.fields()) + '.'));
+                                .orElse("The fields here are: " + String.join(", ", fields) + '.'));
             }
         }
         return this;

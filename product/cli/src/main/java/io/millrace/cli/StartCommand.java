@@ -7,6 +7,7 @@ import io.millrace.cli.command.StopSignal;
 import io.millrace.network.BufferLeaks;
 import io.millrace.server.BrokerConfig;
 import io.millrace.server.BrokerServer;
+import io.millrace.server.KafkaClusterKeys;
 import io.millrace.server.logging.AuditLogging;
 import io.millrace.server.logging.ConsoleLogging;
 import io.millrace.server.logging.QueuedLogOutput;
@@ -18,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +34,9 @@ final class StartCommand {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 
     private static final Duration LOG_TIMEOUT = Duration.ofSeconds(2);
+
+    /** The id in the server.properties that Kafka shipped for ZooKeeper. */
+    private static final int KAFKA_FILE_BROKER_ID = 0;
 
     private final PrintWriter out;
 
@@ -146,9 +151,14 @@ final class StartCommand {
             Map<String, String> file = options.configFile()
                     .map(path -> PropertiesFile.read("--config", path))
                     .orElse(Map.of());
-            return options.container()
-                    ? ContainerConfig.of(file, System.getenv(), options.settings())
-                    : BrokerConfig.of(file, System.getenv(), options.settings());
+            if (options.container()) {
+                return ContainerConfig.of(file, System.getenv(), options.settings());
+            }
+            BrokerConfig config = BrokerConfig.of(file, System.getenv(), options.settings());
+            Map<String, String> written = new HashMap<>(file);
+            written.putAll(options.settings());
+            new KafkaClusterKeys(written).requireJoin(config, KAFKA_FILE_BROKER_ID, key -> key);
+            return config;
         } catch (InvalidConfigurationException e) {
             throw CliException.usage(String.valueOf(e.getMessage()), e);
         }

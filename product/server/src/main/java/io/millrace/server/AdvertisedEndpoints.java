@@ -29,7 +29,7 @@ final class AdvertisedEndpoints {
         return endpoints;
     }
 
-    private static String host(ListenerConfig advertised) throws IOException {
+    static String host(ListenerConfig advertised) throws IOException {
         return advertised.isWildcard() ? LocalAddress.advertised(advertised.name()) : advertised.host();
     }
 

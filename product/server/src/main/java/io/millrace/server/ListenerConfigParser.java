@@ -121,9 +121,11 @@ final class ListenerConfigParser {
                         address,
                         "there is no listener " + address.name() + " in " + BrokerConfigs.LISTENERS);
             }
-            if (address.isWildcard()) {
+            if (address.isWildcard() && !address.host().isEmpty()) {
                 throw invalid(
-                        BrokerConfigs.ADVERTISED_LISTENERS, address, "must have a host that clients can connect to");
+                        BrokerConfigs.ADVERTISED_LISTENERS,
+                        address,
+                        "must have a host that clients can connect to. Leave the host out to advertise this machine's name");
             }
             advertised.put(address.name(), address);
         }
@@ -273,7 +275,7 @@ final class ListenerConfigParser {
         }
     }
 
-    private static List<String> split(String text) {
+    static List<String> split(String text) {
         return Arrays.stream(text.split(","))
                 .map(String::trim)
                 .filter(item -> !item.isEmpty())

@@ -138,7 +138,9 @@ final class TlsSetup {
                 hosts.add(listener.host());
             }
         }
-        config.advertised().values().forEach(advertised -> hosts.add(advertised.host()));
+        for (ListenerConfig advertised : config.advertised().values()) {
+            hosts.add(AdvertisedEndpoints.host(advertised));
+        }
         return hosts;
     }
 }

@@ -1,11 +1,18 @@
 package io.millrace.server.service;
 
+import io.millrace.metadata.config.InvalidSettingsException;
 import io.millrace.metadata.config.StaticConfig;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.server.BrokerConfig;
+import io.millrace.server.KafkaClusterKeys;
+import io.millrace.server.settings.InsecureListenerException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,6 +22,14 @@ public final class ContainerConfig {
     public static final String RUNNING_LINE = "Transitioning from RECOVERY to RUNNING";
 
     private static final Logger LOG = LoggerFactory.getLogger(ContainerConfig.class);
+    private static final String DATA = "/var/lib/millrace";
+    private static final String JOIN = "join";
+
+    /** Compose files number their brokers from 1. */
+    private static final int FIRST_BROKER_ID = 1;
+
+    /** The paths at which Compose files for Kafka's images mount their volumes. Millrace's image has none of them. */
+    private static final List<String> KAFKA_VOLUMES = List.of("/var/lib/kafka/data", "/bitnami/kafka", "/bitnami");
 
     private ContainerConfig() {}
 
@@ -24,6 +39,14 @@ public final class ContainerConfig {
      */
     public static BrokerConfig of(
             Map<String, String> file, Map<String, String> environment, Map<String, String> options) {
+        return of(file, environment, options, Files::isDirectory);
+    }
+
+    static BrokerConfig of(
+            Map<String, String> file,
+            Map<String, String> environment,
+            Map<String, String> options,
+            Predicate<Path> isDirectory) {
         KafkaImageVariables kafka = KafkaImageVariables.of(environment);
         if (!kafka.ignored().isEmpty()) {
             LOG.warn(
@@ -31,25 +54,80 @@ public final class ContainerConfig {
                     String.join(", ", kafka.ignored()));
         }
         Map<String, String> settings = new HashMap<>(file);
-        settings.putAll(kafka.settings());
         Predicate<String> isSet = key -> settings.containsKey(key)
                 || options.containsKey(key)
                 || environment.containsKey(StaticConfig.environmentVariable(key));
-        settings.putIfAbsent(BrokerConfigs.LOG_DIR, "/var/lib/millrace");
-        if (kafka.settings().containsKey(BrokerConfigs.LISTENERS)
-                || kafka.settings().containsKey(BrokerConfigs.ADVERTISED_LISTENERS)) {
-            // Files for Kafka's image must work unchanged, and they name the security protocol of each listener.
+        Map<String, String> ofKafka = new HashMap<>(kafka.settings());
+        KafkaImageListeners.complete(ofKafka, hasListeners(isSet));
+        settings.putAll(ofKafka);
+        new KafkaImageFeatures(environment, ofKafka, isSet).requireNone();
+        if (!isSet.test(JOIN)) {
+            joinControllers(ofKafka, settings);
+        }
+        if (environment.containsKey("KAFKA_LISTENERS") || environment.containsKey("KAFKA_ADVERTISED_LISTENERS")) {
+            // Files for Apache Kafka's image must work unchanged, and they name the security protocol of each listener.
             settings.putIfAbsent("insecure", "true");
         }
-        if (!isSet.test(BrokerConfigs.LISTENERS) && !isSet.test("listen")) {
+        if (!isSet.test(BrokerConfigs.LOG_DIR) && !isSet.test(BrokerConfigs.LOG_DIRS) && !isSet.test("data.dir")) {
+            requireNoUnusedVolume(isDirectory);
+        }
+        addDefaults(settings, isSet);
+        BrokerConfig config = parse(settings, environment, options);
+        settings.putAll(options);
+        new KafkaClusterKeys(settings)
+                .requireJoin(config, FIRST_BROKER_ID, key -> file.containsKey(key) ? key : kafka.name(key));
+        return config;
+    }
+
+    private static boolean hasListeners(Predicate<String> isSet) {
+        return isSet.test(BrokerConfigs.LISTENERS) || isSet.test("listen");
+    }
+
+    private static void addDefaults(Map<String, String> settings, Predicate<String> isSet) {
+        settings.putIfAbsent(BrokerConfigs.LOG_DIR, DATA);
+        if (!hasListeners(isSet)) {
             settings.put(BrokerConfigs.LISTENERS, "PLAINTEXT://:9092");
-            if (!kafka.settings().containsKey(BrokerConfigs.ADVERTISED_LISTENERS)) {
-                settings.putIfAbsent(BrokerConfigs.CONSOLE_LISTEN, "0.0.0.0:9080");
-            }
-            if (!isSet.test("join")) {
+            settings.putIfAbsent(BrokerConfigs.CONSOLE_LISTEN, "0.0.0.0:9080");
+            if (!isSet.test(JOIN)) {
                 settings.putIfAbsent(BrokerConfigs.ADVERTISED_LISTENERS, "PLAINTEXT://localhost:9092");
             }
         }
-        return BrokerConfig.of(settings, environment, options);
+    }
+
+    /** The ports of the controllers belong to listeners that Millrace does not open. Containers of one cluster normally have the same ports. */
+    private static void joinControllers(Map<String, String> ofKafka, Map<String, String> settings) {
+        String port = KafkaImageListeners.brokerPort(ofKafka);
+        String join = new KafkaClusterKeys(ofKafka)
+                .hostsOfCombinedNodes().stream().map(host -> host + ':' + port).collect(Collectors.joining(","));
+        if (!join.isEmpty()) {
+            LOG.info(
+                    "This broker joins {}: the hosts of Kafka's controllers, at the port of its own first listener."
+                            + " If the brokers have different ports, give each the same MILLRACE_JOIN=HOST:PORT,...",
+                    join);
+            settings.keySet().removeIf(key -> key.matches("controller\\.quorum\\.(voters|bootstrap\\.servers)"));
+            settings.put(JOIN, join);
+        }
+    }
+
+    /** A broker that has run before keeps its directory. */
+    private static void requireNoUnusedVolume(Predicate<Path> isDirectory) {
+        for (String volume : KAFKA_VOLUMES) {
+            if (isDirectory.test(Path.of(volume)) && !isDirectory.test(Path.of(DATA, "meta"))) {
+                throw new InvalidSettingsException(
+                        "The container has a volume at " + volume + ", but the records would be stored in " + DATA
+                                + ". Mount the volume at " + DATA + " instead, or set MILLRACE_LOG_DIRS=" + volume
+                                + ". The volume must not contain Kafka's data",
+                        BrokerConfigs.LOG_DIRS);
+            }
+        }
+    }
+
+    private static BrokerConfig parse(
+            Map<String, String> settings, Map<String, String> environment, Map<String, String> options) {
+        try {
+            return BrokerConfig.of(settings, environment, options);
+        } catch (InsecureListenerException e) {
+            throw new InvalidSettingsException(e.getMessage() + ", which is MILLRACE_INSECURE=true in a Compose file");
+        }
     }
 }

@@ -88,8 +88,9 @@ final class BrokerNodeKeys {
                         .doc(
                                 "Largest body with records that the HTTP API accepts, also after decompression; at most 1/32 of the heap. Raise it for senders with larger batches."),
                 broker(BrokerConfigs.ADVERTISED_LISTENERS, LIST, null, ValidValues.notEmpty())
-                        .doc("Addresses that the broker gives to clients, as NAME://HOST:PORT. Set it if clients"
-                                + " need other addresses than those in listeners, for example behind NAT."));
+                        .doc(
+                                "Addresses that the broker gives to clients, as NAME://HOST:PORT. Set it if clients"
+                                        + " need other addresses than those in listeners, for example behind NAT. An empty HOST stands for the name of this machine."));
     }
 
     /** After {@code console.} these keys have the names that serializers use. */

@@ -133,6 +133,35 @@ final class ClassicGroupIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(classes = {RangeAssignor.class, CooperativeStickyAssignor.class})
+    void staticMemberRebalancesOnlyIfItRestartsWithOtherTopics(Class<?> assignor) {
+        var topic = topic();
+        var added = clients().createTopic("added", 1);
+        var one = member(BrokerUnderTest.unique("topics"));
+        one.put("partition.assignment.strategy", List.of(assignor));
+        var two = new HashMap<>(one);
+        one.put("group.instance.id", "one");
+        two.put("group.instance.id", "two");
+        try (var members = new GroupMembers(clients(), one, topic)) {
+            members.join();
+            members.awaitAssignment(PARTITIONS);
+            members.join(two);
+            members.awaitAssignment(3, 3);
+
+            members.leave(1);
+            members.join(two, List.of(topic, added));
+            members.awaitAssignment(3, 4);
+            assertThat(members.assignment(1)).contains(new TopicPartition(added, 0));
+
+            int generation = members.generation(1);
+            members.leave(1);
+            members.join(two, List.of(added, topic));
+            members.awaitAssignment(3, 4);
+            assertThat(members.generation(1)).isEqualTo(generation);
+        }
+    }
+
     @Test
     void secondMemberWithSameInstanceIdFencesFirst() {
         var topic = topic();

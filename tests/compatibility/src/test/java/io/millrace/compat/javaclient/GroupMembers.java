@@ -53,8 +53,12 @@ final class GroupMembers implements AutoCloseable {
     }
 
     void join(Map<String, Object> memberConfig) {
+        join(memberConfig, List.of(topic));
+    }
+
+    void join(Map<String, Object> memberConfig, List<String> topics) {
         var member = new Member(clients.consumer(memberConfig));
-        member.consumer.subscribe(List.of(topic), member);
+        member.consumer.subscribe(topics, member);
         members.add(member);
     }
 
@@ -72,6 +76,10 @@ final class GroupMembers implements AutoCloseable {
 
     Set<TopicPartition> assignment(int index) {
         return Set.copyOf(members.get(index).consumer.assignment());
+    }
+
+    int generation(int index) {
+        return members.get(index).consumer.groupMetadata().generationId();
     }
 
     int rebalances(int index) {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   dynamic member, earlier version      joins as a new member
  *   static member, unknown instance ID   joins as a new member
  *   static member, known instance ID     replaces its previous member ID; a stable group does not rebalance,
- *                                        unless it would select another protocol
+ *                                        unless it would select another protocol, or the member has other topics
  *
  * request with member ID
  *   pending member ID                    joins as a new member
@@ -202,7 +202,9 @@ public record JoinGroup(GroupConfig config, ClassicRebalance rebalance) {
         update.replaceGroup(group.withMember(member));
         if (!(group.state() instanceof Stable)) {
             rebalance.prepareOrComplete(update);
-        } else if (Objects.equals(update.group().members().selectProtocol(), group.protocol())) {
+        } else if (Objects.equals(update.group().members().selectProtocol(), group.protocol())
+                && group.topicsOf(previous).equals(group.topicsOf(member))) {
+            // Kafka ignores other topics here, so that nobody reads a new one until some later rebalance.
             keepGeneration(update, member, before.leader(), command.client().apiVersion());
         } else {
             rebalance.prepare(update);

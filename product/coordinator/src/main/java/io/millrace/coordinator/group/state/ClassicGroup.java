@@ -133,13 +133,24 @@ public record ClassicGroup(
         }
         Set<String> topics = new HashSet<>();
         for (ClassicGroupMember member : members.all()) {
-            Optional<ClassicSubscription> subscription = ClassicSubscription.read(member.metadata(protocol));
-            if (subscription.isEmpty()) {
+            Optional<Set<String>> subscribed = topicsOf(member);
+            if (subscribed.isEmpty()) {
                 return Optional.empty();
             }
-            topics.addAll(subscription.get().topics());
+            topics.addAll(subscribed.get());
         }
         return Optional.of(topics);
+    }
+
+    /**
+     * The topics that a member subscribes to; empty if its subscription is not in the consumers' format. The rest of a
+     * subscription, such as the owned partitions, changes at each restart.
+     */
+    public Optional<Set<String>> topicsOf(ClassicGroupMember member) {
+        return usesConsumerProtocol()
+                ? ClassicSubscription.read(member.metadata(protocol))
+                        .map(subscription -> Set.copyOf(subscription.topics()))
+                : Optional.empty();
     }
 
     /**

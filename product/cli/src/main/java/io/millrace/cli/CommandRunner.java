@@ -5,6 +5,7 @@ import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.CommandErrors;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.FailureOutput;
+import io.millrace.cli.command.FullDiskDetection;
 import io.millrace.cli.command.TlsDetection;
 import io.millrace.cli.completion.Completions;
 import java.io.PrintWriter;
@@ -118,7 +119,7 @@ final class CommandRunner {
         CliException failure = CommandErrors.explain(e);
         for (Object mixin : command.getMixins().values()) {
             if (mixin instanceof ClientOptions client) {
-                failure = TlsDetection.explain(failure, client);
+                failure = FullDiskDetection.explain(TlsDetection.explain(failure, client), client);
             }
         }
         int exitCode = FailureOutput.print(failure, command);

@@ -7,6 +7,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 public enum ClientFailure {
     INVALID_JAAS_CONFIG(IllegalArgumentException.class, "JAAS config"),
     CORRUPT_RECORDS(RuntimeException.class, " corrupt "),
+    EXPIRED_RECORDS(TimeoutException.class, "^Expiring \\d+ record|^Failed to allocate "),
     NO_LEADER(TimeoutException.class, "listOffsets\\(api=METADATA\\)"),
     UNKNOWN_PARTITION(TimeoutException.class, "^Partition "),
     UNKNOWN_TOPIC(TimeoutException.class, "^Topic .* not present in metadata");

@@ -142,6 +142,9 @@ public final class CommandErrors {
             return "Cannot find the leader of a partition: " + message
                     + ". Run 'millrace doctor' to see which brokers are down.";
         }
+        if (ClientFailure.EXPIRED_RECORDS.matches(failure)) {
+            return "No broker has accepted the records in time. " + FullDiskDetection.POSSIBLE_CAUSES;
+        }
         return "No response from the broker: " + message
                 + ". Check that the broker is running, that this machine can reach the address it"
                 + " advertises, and that security.protocol and login (--client-config) match its"

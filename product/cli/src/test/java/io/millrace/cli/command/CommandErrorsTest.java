@@ -18,6 +18,13 @@ class CommandErrorsTest {
     }
 
     @Test
+    void namesAFullDiskAsAPossibleCauseOfExpiredRecords() {
+        assertThat(CommandErrors.explain(new TimeoutException("Expiring 2 record(s) for a-0:11001 ms has passed")))
+                .hasMessageContaining("A disk may be full")
+                .hasMessageNotContaining("is running");
+    }
+
+    @Test
     void tellsAMissingLeaderFromAnUnreachableBroker() {
         assertThat(CommandErrors.explain(new TimeoutException("Call(callName=listOffsets(api=METADATA)) timed out")))
                 .hasMessageStartingWith("Cannot find the leader");

@@ -219,11 +219,7 @@ final class PartitionShell implements LogListener {
             }
             case Acknowledge(PartitionAppend append) -> append.acknowledge();
             case Reject(PartitionAppend append, Errors error) ->
-                append.reject(
-                        error,
-                        error == Errors.KAFKA_STORAGE_ERROR && partition.isOffline()
-                                ? "the log directory is offline"
-                                : null);
+                append.reject(error, error == Errors.KAFKA_STORAGE_ERROR ? storageProblem() : null);
             case Fail(PartitionAppend append, Errors error) -> append.fail(error);
             case CompleteDeletion(DelayedDeletion request, long lowWatermark) -> request.complete(lowWatermark);
             case FailDeletion(DelayedDeletion request, Errors error) -> request.fail(error);
@@ -470,5 +466,11 @@ final class PartitionShell implements LogListener {
         } finally {
             lock.unlock();
         }
+    }
+
+    private String storageProblem() {
+        return partition.isOffline()
+                ? "the log directory is offline"
+                : "the disk is full, or the log cannot be written for another reason, which 'millrace doctor' names";
     }
 }

@@ -18,6 +18,7 @@ import org.apache.kafka.common.errors.OutOfOrderSequenceException;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 
@@ -62,6 +63,10 @@ final class ClientFailures {
         if (!isTemporary || cause instanceof FencedInstanceIdException) {
             throw failure;
         }
-        return String.valueOf(cause.getMessage());
+        // The producer repeats a write to a full disk, and then reports only the timeout.
+        return cause.getMessage()
+                + (cause instanceof TimeoutException
+                        ? " (a disk may be full, or a broker down: 'millrace doctor' names the cause)"
+                        : "");
     }
 }

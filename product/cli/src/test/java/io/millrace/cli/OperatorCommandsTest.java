@@ -129,6 +129,30 @@ class OperatorCommandsTest {
     }
 
     @Test
+    void replayRestartsTheRetriesOfSpringAndDropsNamedHeaders() throws IOException {
+        commands.run("topic create mails mails-dlt mails-archive --partitions 1");
+        Path letter = Files.writeString(files.resolve("letter.txt"), "v");
+        commands.run(
+                "produce mails-dlt -H kafka_original-topic=mails -H retry_topic-attempts=4 -H retry_topic-backoff-timestamp=1"
+                        + " -H retry_topic-original-timestamp=1 -H a=1 -H a=2 -H ab=3 -H x-1=4",
+                "--file",
+                letter.toString());
+
+        commands.run("replay mails-dlt --into mails");
+        assertThat(commands.run(
+                        "replay mails-dlt --into mails-archive --drop-header a --drop-header x-* --drop-header y"))
+                .containsOnlyOnce("removed no header")
+                .contains("--drop-header y");
+
+        assertThat(commands.run("consume mails -e --format %h"))
+                .startsWith("kafka_original-topic=mails,a=1,a=2,ab=3,x-1=4,millrace.replayed.from");
+        assertThat(commands.run("consume mails-archive -e --format %h"))
+                .contains("retry_topic-attempts=4", "retry_topic-original-timestamp=1,ab=3,millrace.replayed.from");
+        assertThat(commands.run(ExitCode.USAGE, "replay mails-dlt --into mails --drop-header *-id"))
+                .contains("the start of names");
+    }
+
+    @Test
     void failedReplayCommitsNothing() {
         commands.run("topic create tiny --config max.message.bytes=20");
         String replay = "replay orders --into tiny --group failing --to 0";

@@ -492,6 +492,19 @@ class ConsoleServerTest {
     }
 
     @Test
+    void sendsADeadLetterOfSpringAgainWithoutItsAttempts() throws Exception {
+        console.createTopic("spring", 1);
+        console.createTopic("spring-dlt", 1);
+        console.post(
+                "produce",
+                "{'topic':'spring-dlt','headers':{'kafka_original-topic':'spring','retry_topic-attempts':'4'}}");
+        console.post("send-again", "{'topic':'spring-dlt','target':'spring','records':'0:0'}");
+        assertThat(console.get("records?topic=spring&from=oldest"))
+                .contains("kafka_original-topic")
+                .doesNotContain("retry_topic-attempts");
+    }
+
+    @Test
     void doesNotCopyAHeaderWhoseNameIsNotUtf8() throws Exception {
         console.createTopic("latin", 1);
         console.post("produce", "{'topic':'latin','headers':{'größe':'1'}}");

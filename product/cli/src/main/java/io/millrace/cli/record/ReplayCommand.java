@@ -4,6 +4,7 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.FailureOutput;
+import io.millrace.cli.command.FullDiskDetection;
 import io.millrace.cli.command.ResultCommand;
 import io.millrace.cli.command.StopSignal;
 import io.millrace.cli.command.Terminal;
@@ -37,7 +38,9 @@ import picocli.CommandLine.Parameters;
         description = """
         Copies key, value and headers of the committed records that the topic has when the
         command starts. Each copy gets the present time, a partition by its key, and the
-        header millrace.replayed.from. The originals stay.\
+        header millrace.replayed.from. The originals stay. A record that returns from
+        Spring Kafka's retry or dead-letter topics to its first topic loses the headers
+        retry_topic-*, so that it gets all its retries again.\
         """,
         footer = """
         --from, --to and the filters are those of 'millrace consume'. Decoding only
@@ -46,6 +49,7 @@ import picocli.CommandLine.Parameters;
         Examples:
           millrace replay dlq.orders --into orders --from 2h --dry-run --show
           millrace replay dlq.orders --into orders --group replay
+          millrace replay orders-dlt --into orders --drop-header 'kafka_exception-*'
           millrace replay orders --into orders --where 'value.id == 4711'\
         """)
 public final class ReplayCommand extends ResultCommand {
@@ -101,6 +105,13 @@ public final class ReplayCommand extends ResultCommand {
     @Mixin
     PartitionOptions placement = new PartitionOptions();
 
+    @Option(
+            names = "--drop-header",
+            paramLabel = "NAME",
+            description =
+                    "Leave this header out of the copies. NAME* stands for all names with that start. May be repeated.")
+    List<String> dropHeaders = List.of();
+
     @Option(names = "--show", description = "Print each selected record, decoded by its schema.")
     boolean show;
 
@@ -121,6 +132,7 @@ public final class ReplayCommand extends ResultCommand {
                             + " Leave out --group, and choose the records with --from and --to. Or leave out the filter.");
         }
         placement.check();
+        var dropped = new DroppedHeaders(dropHeaders);
         filter.prepare(decoding);
         var selection = new ConsumeCommand.Selection(
                 TopicChoice.of(List.of(topic), null),
@@ -147,6 +159,7 @@ public final class ReplayCommand extends ResultCommand {
                     (copy, original) -> placement.placeCopy(copy, original, producer, client),
                     placement.keepsPartitions,
                     target,
+                    dropped,
                     dryRun,
                     progress);
             boolean complete;
@@ -162,8 +175,11 @@ public final class ReplayCommand extends ResultCommand {
             }
             progress.erase();
             report(run, complete);
+            if (run.sent() > 0) {
+                dropped.unused().forEach(name -> warn("--drop-header " + name + " has removed no header."));
+            }
             int exitCode = run.failure()
-                    .map(failure -> FailureOutput.print(failure, commandLine()))
+                    .map(failure -> FailureOutput.print(FullDiskDetection.explain(failure, client), commandLine()))
                     .orElse(ExitCode.DONE);
             signal.finished(exitCode);
             return exitCode;

@@ -1,16 +1,19 @@
 package io.millrace.cli.record;
 
 import io.millrace.api.queues.DeadLetterOrigin;
+import io.millrace.api.queues.SpringRetries;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.CommandErrors;
 import io.millrace.cli.output.ProgressLine;
 import io.millrace.formats.HeaderNames;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /** Sends copies of records to a topic. The command's thread sends, and the producer's thread counts. */
@@ -21,6 +24,7 @@ final class ReplayRun implements RecordDestination {
     private final Placement placement;
     private final boolean keepsPartitions;
     private final String target;
+    private final DroppedHeaders dropped;
     private final boolean dryRun;
     private final ProgressLine progress;
     private final AtomicLong sent = new AtomicLong();
@@ -36,12 +40,14 @@ final class ReplayRun implements RecordDestination {
             Placement placement,
             boolean keepsPartitions,
             String target,
+            DroppedHeaders dropped,
             boolean dryRun,
             ProgressLine progress) {
         this.producer = producer;
         this.placement = placement;
         this.keepsPartitions = keepsPartitions;
         this.target = target;
+        this.dropped = dropped;
         this.dryRun = dryRun;
         this.progress = progress;
     }
@@ -55,14 +61,16 @@ final class ReplayRun implements RecordDestination {
                     CliException.failed(
                             "It only refers to the failed record. Give it back to its share group with 'millrace queue redrive GROUP'."));
         }
-        HeaderNames.copyProblem(next.headers().toArray())
-                .ifPresent(reason -> fail(source, CliException.failed(reason)));
+        Header[] original = next.headers().toArray();
+        dropped.see(original);
+        Header[] headers = dropped.remaining(SpringRetries.headersOfCopy(original, target));
+        HeaderNames.copyProblem(headers).ifPresent(reason -> fail(source, CliException.failed(reason)));
         if (failure.get() != null) {
             return;
         }
         var copy = placement.apply(
                 new ProducerRecord<>(
-                        target, keepsPartitions ? next.partition() : null, next.key(), next.value(), next.headers()),
+                        target, keepsPartitions ? next.partition() : null, next.key(), next.value(), List.of(headers)),
                 next.partition());
         if (dryRun) {
             sent.incrementAndGet();

@@ -1,6 +1,7 @@
 package io.millrace.console.records;
 
 import io.millrace.api.queues.DeadLetterOrigin;
+import io.millrace.api.queues.SpringRetries;
 import io.millrace.console.view.Basis;
 import io.millrace.console.view.ConfigListing;
 import io.millrace.console.view.ConsoleException;
@@ -103,7 +104,7 @@ public record ProducePage(ConsoleView view) {
                 TopicPartition partition = new TopicPartition(source.name(), Integer.parseInt(parts[0]));
                 int fixed = named < 0 && source.name().equals(target.name()) ? partition.partition() : named;
                 synchronized (COPYING) {
-                    SimpleRecord copy = copy(partition, Long.parseLong(parts[1]));
+                    SimpleRecord copy = copy(partition, Long.parseLong(parts[1]), target.name());
                     write(
                             target,
                             fixed >= 0
@@ -162,7 +163,8 @@ public record ProducePage(ConsoleView view) {
         }
     }
 
-    private SimpleRecord copy(TopicPartition partition, long offset) throws ConsoleException, IOException {
+    private SimpleRecord copy(TopicPartition partition, long offset, String target)
+            throws ConsoleException, IOException {
         RecordCopy visitor = new RecordCopy();
         Range log = view.ranges(List.of(partition)).get(partition);
         if (log == null || offset < log.end()) {
@@ -174,12 +176,11 @@ public record ProducePage(ConsoleView view) {
         }
         ConsoleException.requireNone(HeaderNames.copyProblem(visitor.copy.headers()));
         SimpleRecord copy = visitor.copy;
-        if (DeadLetterOrigin.ofAnyWriter(copy.headers()).isEmpty()) {
-            return copy;
+        var headers = new RecordHeaders(SpringRetries.headersOfCopy(copy.headers(), target));
+        if (DeadLetterOrigin.ofAnyWriter(copy.headers()).isPresent()) {
+            // Without the mark, a timeline would show the copy as another dead letter.
+            DeadLetterOrigin.markAsReplayed(headers, partition.topic(), partition.partition(), offset);
         }
-        // Without the mark, a timeline would show the copy as another dead letter.
-        var headers = new RecordHeaders(copy.headers());
-        DeadLetterOrigin.markAsReplayed(headers, partition.topic(), partition.partition(), offset);
         return new SimpleRecord(copy.timestamp(), copy.key(), copy.value(), headers.toArray());
     }
 

@@ -7,7 +7,7 @@ import { ask, input } from './forms.js';
 
 const COPIES_PER_REQUEST = 20;
 /** The headers in which a dead letter names its topic: those of share groups and queries, Kafka Connect, Kafka Streams and Spring. */
-const ORIGIN_HEADERS = ['__dlq.errors.topic', '__connect.errors.topic', '__streams.errors.topic', 'kafka_dlt-original-topic'];
+const ORIGIN_HEADERS = ['__dlq.errors.topic', '__connect.errors.topic', '__streams.errors.topic', 'kafka_dlt-original-topic', 'kafka_original-topic'];
 const DEAD_LETTER_SUFFIX = /[._-](dlq|dlt|dead-?letters?)$/i, DEAD_LETTER_PREFIX = /^(dlq|dlt|dead-?letters?)[._-]/i;
 
 /** @param {StoredRecord} record */
@@ -44,6 +44,8 @@ export function sendAgain(topic, records, basis) {
   let sent = 0;
   ask(`Send ${plural(records.length, 'record')} again`, [
     h('p', {}, 'Keys, values and headers are copied byte for byte. The copy of a dead letter also gets the header millrace.replayed.from. The originals stay.'),
+    records.some(record => record.headers.some(header => header.key.startsWith('retry_topic-')))
+      && h('p', {}, 'A record that returns to its first topic loses the headers retry_topic-* of Spring, so that it gets all its retries again.'),
     origins.length > 1 && h('p', { class: 'problem warning' }, `These dead letters come from several topics: ${origins.join(', ')}. Select those of one topic.`),
     empty > 0 && h('p', { class: 'problem warning' }, `${plural(empty, 'dead letter')} without key and value would be sent as empty records.`),
     input('To topic', 'target', { required: true, list: 'topic-names', value: proposal(topic, origins) }),

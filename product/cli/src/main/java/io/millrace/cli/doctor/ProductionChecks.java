@@ -179,7 +179,7 @@ record ProductionChecks(Diagnosis diagnosis, Admin admin, MetadataResponseData c
                 Level.WARNING,
                 "Topics with fewer than three replicas",
                 cluster.topics().stream().filter(topic -> !isReplicated(topic)).map(MetadataResponseTopic::name),
-                "Start more brokers. If a topic was created with a number of replicas, add some with kafka-reassign-partitions.");
+                "Start more brokers. If a topic was created with a number of replicas, add some with 'millrace topic alter TOPIC --replication-factor 3'.");
         Map<String, Config> topics =
                 configs(ConfigResource.Type.TOPIC, cluster.topics().stream().map(MetadataResponseTopic::name));
         warnOfTopics(

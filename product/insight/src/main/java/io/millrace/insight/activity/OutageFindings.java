@@ -102,7 +102,7 @@ public final class OutageFindings {
             case USER_REASSIGNMENT ->
                 new Explanation(
                         "are not rebuilt, because a user is reassigning their partitions",
-                        "Let the reassignment finish. If it waits for these replicas, cancel it with kafka-reassign-partitions or in the console.");
+                        "Let the reassignment finish. If it waits for these replicas, cancel it in the console.");
             case NO_LOAD_REPORTS ->
                 new Explanation(
                         "will be rebuilt when all running brokers have reported their free space to the controller",

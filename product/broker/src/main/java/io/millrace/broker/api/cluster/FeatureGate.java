@@ -50,8 +50,9 @@ public final class FeatureGate<Q extends ApiMessage> extends ForwardingHandler<Q
     @Override
     public CompletionStage<? extends @Nullable ApiMessage> handle(RequestContext context, Q request) {
         if (feature.isTurnedOff(image.get())) {
-            throw new UnsupportedVersionException("The cluster has " + feature.name() + "=0. Turn the feature on with:"
-                    + " kafka-features upgrade --feature " + feature.name() + "=" + feature.served());
+            throw new UnsupportedVersionException("The cluster has " + feature.name()
+                    + "=0, because an administrator has turned the feature off." + " Set " + feature.name() + "="
+                    + feature.served() + " with the same tool, or with updateFeatures of an admin client");
         }
         return handler.handle(context, request);
     }

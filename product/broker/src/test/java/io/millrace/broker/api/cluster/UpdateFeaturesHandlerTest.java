@@ -88,7 +88,7 @@ class UpdateFeaturesHandlerTest {
         assertThat(level("group.version")).isZero();
         assertThatThrownBy(() -> TestCluster.send(gate, 1, heartbeat, ConsumerGroupHeartbeatResponseData.class))
                 .hasStackTraceContaining("UnsupportedVersionException")
-                .hasStackTraceContaining("kafka-features upgrade --feature group.version=1");
+                .hasStackTraceContaining("Set group.version=1");
 
         assertThat(update(0, "group.version", 1, false).errorCode()).isZero();
         assertThat(TestCluster.send(gate, 1, heartbeat, ConsumerGroupHeartbeatResponseData.class))

@@ -92,7 +92,9 @@ public record TopologyCheck(
         if (!wrong.isEmpty()) {
             return failed(
                     Status.INCORRECTLY_PARTITIONED_TOPICS,
-                    names(wrong) + ". Reset the application with kafka-streams-application-reset.");
+                    names(wrong)
+                            + ". To reset the application, which discards its state, stop it, delete its internal topics with"
+                            + " 'millrace topic delete TOPIC...', and run 'millrace group reset GROUP --from beginning'.");
         }
         Problem problem = missing.isEmpty()
                 ? null

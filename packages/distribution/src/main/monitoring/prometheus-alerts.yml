@@ -161,7 +161,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ with or $labels.cluster_name $labels.namespace }}{{ . }}: {{ end }}Queue {{ $labels.group }} has given up jobs, whose letters are in {{ $labels.topic }}"
-          description: "Read the letters and repair the cause. `millrace queue redrive` gives them back, and `millrace topic purge` discards them."
+          description: "Read the letters and repair the cause. `millrace queue redrive GROUP` gives them back, and `millrace topic purge TOPIC` discards them."
       - alert: MillraceDeadLettersDropped
         expr: increase(millrace_share_group_dead_letters_total{result=~"dropped|refused"}[1h]) > 0
         labels: {severity: critical}

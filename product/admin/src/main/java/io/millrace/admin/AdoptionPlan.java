@@ -79,7 +79,7 @@ record AdoptionPlan(ClusterImage image, TopicDefaults defaults) {
         if (needed <= firstNew) {
             throw new InvalidPartitionsException(
                     "Topic " + name
-                            + " has other logs for these partitions. Read the unknown ones with 'millrace log dump', or discard them.");
+                            + " has other logs for these partitions. Read the unknown ones with 'millrace log dump PATH', or discard them.");
         }
         if (count < needed) {
             throw new InvalidPartitionsException(

@@ -72,7 +72,7 @@ final class CommandRunner {
         return ExitCode.DONE;
     }
 
-    private static CommandLine commandLine(CommandLine root, PrintWriter out, PrintWriter err) {
+    static CommandLine commandLine(CommandLine root, PrintWriter out, PrintWriter err) {
         return root.setOut(out)
                 .setErr(err)
                 .setHelpSectionKeys(List.of("help"))

@@ -49,7 +49,7 @@ record StartTopics(DesiredState files) {
         var others = new Resources();
         others.topics().putAll(files.resources().topics());
         if (!others.equals(files.resources())) {
-            LOG.warn("--topics creates only topics. Run 'millrace apply' for the rest of {}", paths);
+            LOG.warn("--topics creates only topics. Run 'millrace apply FILE' for the rest of {}", paths);
         }
         return new StartTopics(files);
     }

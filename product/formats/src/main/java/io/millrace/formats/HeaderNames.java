@@ -15,6 +15,6 @@ public final class HeaderNames {
                 .map(
                         _ ->
                                 "The name of a header has U+FFFD, which stands for bytes that are not UTF-8, and a copy would lose those."
-                                        + " Save the record with 'millrace consume --json', correct the name, and send it with 'millrace produce --format json'.");
+                                        + " Save the record with 'millrace consume --json', correct the name, and send it with 'millrace produce TOPIC --format json'.");
     }
 }

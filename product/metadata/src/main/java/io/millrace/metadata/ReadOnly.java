@@ -56,7 +56,7 @@ public final class ReadOnly {
                 .filter(link -> belongsToPrimary(link, topic))
                 .map(
                         link -> "This cluster is a standby, and does not create the topic " + topic
-                                + " automatically. Write to its primary, or run 'millrace topic create' for a topic of its own.");
+                                + " automatically. Write to its primary, or run 'millrace topic create TOPIC' for a topic of its own.");
     }
 
     private static boolean belongsToPrimary(StandbyLink link, String topic) {

@@ -142,7 +142,7 @@ public final class UnknownLogs {
         if (!kept.isEmpty()) {
             LOG.warn(
                     "This broker keeps {} log(s) that the cluster metadata does not know, such as {}. Clients cannot read them."
-                            + " List them with 'millrace topic unknown', then use 'millrace topic adopt' or 'millrace topic discard'",
+                            + " List them with 'millrace topic unknown', then use 'millrace topic adopt TOPIC' or 'millrace topic discard TOPIC'",
                     kept.size(),
                     kept.iterator().next().topicPartition());
         }

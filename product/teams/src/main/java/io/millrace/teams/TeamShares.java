@@ -152,8 +152,8 @@ public final class TeamShares implements OwnerLimits {
 
     private String remedy() {
         return key.equals(TeamLimits.GROUPS)
-                ? "Delete unused groups with 'millrace group delete'"
-                : "Reuse transactional ids, have idle ones removed with 'millrace transaction expire'";
+                ? "Delete unused groups with 'millrace group delete GROUP'"
+                : "Reuse transactional ids, have idle ones removed with 'millrace transaction expire --prefix PREFIX --idle TIME'";
     }
 
     /** Most responses of coordinators have no message, so the log and {@code doctor} have to tell the reason. */

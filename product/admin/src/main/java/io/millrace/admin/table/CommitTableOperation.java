@@ -118,7 +118,7 @@ public record CommitTableOperation(MetadataLog metadata) implements Operation<Ta
                 .count();
         if (names.size() >= TABLES_MAX || ofTopic >= TABLES_PER_TOPIC_MAX) {
             throw new PolicyViolationException("A cluster can have " + TABLES_MAX + " tables, and a topic "
-                    + TABLES_PER_TOPIC_MAX + ". Remove one with 'millrace table delete'");
+                    + TABLES_PER_TOPIC_MAX + ". Remove one with 'millrace table delete NAME'");
         }
     }
 }

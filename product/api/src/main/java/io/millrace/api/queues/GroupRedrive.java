@@ -80,7 +80,7 @@ public final class GroupRedrive {
             listed.addFirst(
                     "Retention or a purge has deleted letters from the dead-letter topic before a redrive: up to "
                             + expired
-                            + ". Their records do not return. 'millrace group reset' delivers all records from an offset on again.");
+                            + ". Their records do not return. 'millrace group reset GROUP --from START' delivers all records from an offset on again.");
         }
         return new Result(total, expired, listed);
     }
@@ -104,7 +104,7 @@ public final class GroupRedrive {
         if (counts.deleted() > 0) {
             problems.add(
                     id
-                            + ": Records have been deleted from the topic. If their letters have a copy, 'millrace replay' can send it to all groups.");
+                            + ": Records have been deleted from the topic. If their letters have a copy, 'millrace replay TOPIC --into TOPIC' can send it to all groups.");
         }
         if (counts.remaining() > 0) {
             stopped.add(id);

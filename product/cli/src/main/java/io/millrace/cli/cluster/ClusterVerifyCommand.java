@@ -162,7 +162,7 @@ final class ClusterVerifyCommand extends AdminCommand {
 
     private static CliException unsupported() {
         return CliException.failed(
-                "The broker cannot check its logs on request: it is Apache Kafka, or an older Millrace. 'millrace log verify' checks the files on its machine.");
+                "The broker cannot check its logs on request: it is Apache Kafka, or an older Millrace. 'millrace log verify PATH' checks the files on its machine.");
     }
 
     private void pause(String progress) {

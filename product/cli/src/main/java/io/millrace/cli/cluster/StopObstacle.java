@@ -29,7 +29,7 @@ record StopObstacle(String reason, boolean isTemporary, List<TopicPartition> par
         ONLY_REPLICA(
                 "last_copy",
                 false,
-                "It has the only replica of %s, which would be offline. Add replicas, or move them with 'millrace cluster drain'."),
+                "It has the only replica of %s, which would be offline. Add replicas, or move them with 'millrace cluster drain BROKER'."),
         LAST_IN_SYNC(
                 "last_copy",
                 true,

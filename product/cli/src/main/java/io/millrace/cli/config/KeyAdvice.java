@@ -47,7 +47,7 @@ final class KeyAdvice {
                     "Millrace verifies tokens itself. Write sasl.oauthbearer.jwks.endpoint.url."),
             new Rule(
                     "(.*\\.)?sasl\\.jaas\\.config",
-                    "Create users with 'millrace user create', or write listener.name.NAME.plain.sasl.jaas.config."),
+                    "Create users with 'millrace user create NAME', or write listener.name.NAME.plain.sasl.jaas.config."),
             new Rule(
                     "quota\\.(producer|consumer)\\.default|client\\.quota\\.callback\\..*",
                     "Use 'millrace quota set'."),
@@ -116,7 +116,7 @@ final class KeyAdvice {
                         new KeyVerdict(
                                 key,
                                 Status.WORKS_DIFFERENTLY,
-                                "Millrace does not read Kafka's directories. Name empty ones, and copy the data with 'millrace migrate'."));
+                                "Millrace does not read Kafka's directories. Name empty ones, and copy the data with 'millrace migrate --from HOST:PORT'."));
             case "min.insync.replicas", "unclean.leader.election.enable" ->
                 Optional.of(new KeyVerdict(
                         key,
@@ -135,7 +135,7 @@ final class KeyAdvice {
                                 new KeyVerdict(
                                         key,
                                         Status.NO_EFFECT,
-                                        "Write remote.storage.url=s3://BUCKET/PREFIX to enable tiered storage. Millrace does not read Kafka's remote segments: copy them with 'millrace migrate'."))
+                                        "Write remote.storage.url=s3://BUCKET/PREFIX to enable tiered storage. Millrace does not read Kafka's remote segments: copy them with 'millrace migrate --from HOST:PORT'."))
                         .filter(_ -> Boolean.parseBoolean(value) && !file.containsKey(BrokerRemoteKeys.URL));
             case "replica.selector.class" ->
                 Optional.of(new KeyVerdict(

@@ -32,7 +32,7 @@ abstract class ConnectorControlCommand extends ConnectorSubcommand {
         if (!row.verdict().state().equals(state)) {
             throw CliException.failed(
                     "Connector '" + name + "' is still " + row.verdict().state() + ", and will be " + state
-                            + " when its tasks respond. See 'millrace connector describe'.");
+                            + " when its tasks respond. See 'millrace connector describe NAME'.");
         }
         printState(row);
     }
@@ -128,7 +128,8 @@ abstract class ConnectorControlCommand extends ConnectorSubcommand {
             }
             if (row.connector().type().equals(SubmittedQuery.TYPE)) {
                 throw CliException.usage("The query '" + name + "' keeps its offsets in the group "
-                        + row.connector().consumerGroup() + ". Stop it, and use 'millrace group reset'.");
+                        + row.connector().consumerGroup()
+                        + ". Stop it, and use 'millrace group reset GROUP --from START'.");
             }
             if (!row.connector().tasks().isEmpty()) {
                 throw CliException.failed("Connector '" + name + "' is "

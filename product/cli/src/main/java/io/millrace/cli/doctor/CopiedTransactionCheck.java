@@ -78,7 +78,7 @@ final class CopiedTransactionCheck {
         diagnosis.warning(
                 "A transaction that was copied from another cluster is open in " + open.partition()
                         + ". Consumers with read_committed stop at offset " + open.startOffset() + '.',
-                "'millrace migrate' copies its end. If the source is lost, abort it: millrace transaction abort --topic "
+                "'millrace migrate --from HOST:PORT' copies its end. If the source is lost, abort it: millrace transaction abort --topic "
                         + open.partition().topic() + " --partition "
                         + open.partition().partition() + " --producer "
                         + open.producerId());

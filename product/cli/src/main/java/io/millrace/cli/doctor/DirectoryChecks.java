@@ -82,7 +82,7 @@ record DirectoryChecks(Diagnosis diagnosis, Path directory, Consumer<String> pro
             if (diagnosis.count(Level.ERROR) < FINDINGS_MAX) {
                 diagnosis.error(
                         finding.file() + ": " + finding.problem() + '.',
-                        "After a crash, the next start repairs the end of a log. Otherwise restore the partition from a replica or backup. 'millrace log verify' lists all damage.");
+                        "After a crash, the next start repairs the end of a log. Otherwise restore the partition from a replica or backup. 'millrace log verify PATH' lists all damage.");
             }
         });
         return "No damage in " + extent.logs() + " logs with " + Amounts.bytes((double) extent.bytes()) + '.';

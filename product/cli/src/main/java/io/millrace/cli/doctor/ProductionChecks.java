@@ -202,7 +202,7 @@ record ProductionChecks(Diagnosis diagnosis, Admin admin, MetadataResponseData c
     }
 
     static String access(Diagnosis diagnosis, Set<String> superUsers, Collection<AclBinding> acls) {
-        String addAcls = "Give each application a user and ACLs: 'millrace user create', 'millrace acl add'.";
+        String addAcls = "Give each application a user and ACLs: 'millrace user create NAME', 'millrace acl add'.";
         if (acls.isEmpty() && superUsers.isEmpty()) {
             diagnosis.error("The cluster has no ACLs and no super users, so every client has full access.", addAcls);
         } else if (acls.isEmpty()) {

@@ -77,7 +77,7 @@ final class GroupDeleteCommand extends AdminCommand {
             throw new CliException(
                     ExitCode.NOT_FOUND,
                     "Group '" + group + "' has no offsets in topic '" + name
-                            + "'. 'millrace group describe' shows its topics.");
+                            + "'. 'millrace group describe GROUP' shows its topics.");
         }
         if (isConfirmed(
                 confirmation, () -> Removals.ofOffsets(new AdminChangeFacts(admin), group, committed(offsets)))) {

@@ -53,7 +53,7 @@ record PromotionWatch(
                 promotingMs = nowMs.getAsLong();
             } else if (nowMs.getAsLong() - promotingMs > STALE_MAX.toMillis()) {
                 throw CliException.failed(
-                        "The promotion was abandoned, by 'millrace standby create' here or by a forced promotion of the other cluster."
+                        "The promotion was abandoned, by 'millrace standby create --from HOST:PORT' here or by a forced promotion of the other cluster."
                                 + " This cluster is still a standby. See 'millrace standby status'.");
             }
             if (!present.problem().isEmpty() && !present.problem().equals(shown)) {

@@ -91,8 +91,10 @@ final class StandbyCreateCommand extends StandbySubcommand {
         try (var primary = new ClusterAdmin(ofPrimary)) {
             Collection<Node> brokers = SourceClient.brokers(primary, from);
             Primary described = primary.find(DescribePrimaryCall.TYPE, DescribePrimaryCall.Request.OF_COMMAND)
-                    .orElseThrow(() -> CliException.failed(
-                            from + " is Apache Kafka, or an older Millrace. Copy it with 'millrace migrate'."));
+                    .orElseThrow(
+                            () -> CliException.failed(
+                                    from
+                                            + " is Apache Kafka, or an older Millrace. Copy it with 'millrace migrate --from HOST:PORT'."));
             topics.selection().select(described.topics().keySet());
             Primary own = admin.call(DescribePrimaryCall.TYPE, DescribePrimaryCall.Request.OF_COMMAND);
             requireDirection(own, described);
@@ -232,7 +234,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
             surplus.forEach((topic, records) ->
                     err().println("Records that only this cluster has in " + topic + ": " + records));
             err().println(
-                            "The brokers keep them as unknown logs. 'millrace topic unknown' names them, and 'millrace topic adopt' makes topics of them.");
+                            "The brokers keep them as unknown logs. 'millrace topic unknown' names them, and 'millrace topic adopt TOPIC' makes topics of them.");
             err().flush();
         }
     }

@@ -98,7 +98,7 @@ final class StandbyPromoteCommand extends StandbySubcommand {
 
     private String change(StandbyStatus status, boolean hasDelayedChanges) {
         String advice = hasDelayedChanges
-                ? " To apply the delayed changes first, run 'millrace standby create' again with --keep 0s, and afterwards with the former time."
+                ? " To apply the delayed changes first, run 'millrace standby create --from HOST:PORT' again with --keep 0s, and afterwards with the former time."
                 : "";
         return (isForced
                         ? "This promotes this cluster without its primary."

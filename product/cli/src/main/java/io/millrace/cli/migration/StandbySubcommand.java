@@ -44,7 +44,8 @@ abstract class StandbySubcommand extends ResultCommand {
     static String describe(StandbyStatus.Peer peer) {
         String state = switch (peer.state()) {
             case StandbyStatus.Peer.FOLLOWS -> "follows it";
-            case StandbyStatus.Peer.READ_ONLY -> "is read-only, and waits for 'millrace standby create'";
+            case StandbyStatus.Peer.READ_ONLY ->
+                "is read-only, and waits for 'millrace standby create --from HOST:PORT'";
             case StandbyStatus.Peer.STOPPED -> "has stopped copying";
             case StandbyStatus.Peer.PRIMARY -> "takes records too";
             default -> "does not follow yet";

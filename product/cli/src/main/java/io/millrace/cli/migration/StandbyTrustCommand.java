@@ -47,7 +47,7 @@ final class StandbyTrustCommand extends StandbySubcommand {
                 .other()
                 .orElseThrow(
                         () -> CliException.failed(
-                                "This cluster knows no other one. Run 'millrace standby create' against the standby, also if it copies already."));
+                                "This cluster knows no other one. Run 'millrace standby create --from HOST:PORT' against the standby, also if it copies already."));
         List<String> authorities = Stream.of(
                         PairedClients.certificates(PortableSettings.of(properties, List.of())), other.certificates())
                 .flatMap(Optional::stream)

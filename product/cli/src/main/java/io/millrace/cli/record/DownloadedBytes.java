@@ -24,7 +24,8 @@ import java.util.Set;
  * The console's API can also send {@code decodedCut}, {@code schema} and {@code problem}.
  */
 final class DownloadedBytes {
-    static final String COPY_INSTEAD = "Copy this record with 'millrace replay' or 'millrace consume --json'";
+    static final String COPY_INSTEAD =
+            "Copy this record with 'millrace replay TOPIC --into TOPIC' or 'millrace consume --json'";
 
     private static final Set<String> REQUIRED_FIELDS = Set.of("size", "cut", "format");
 

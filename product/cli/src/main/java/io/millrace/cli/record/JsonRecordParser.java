@@ -189,14 +189,15 @@ public final class JsonRecordParser implements RecordParser {
                     if (encoding.encodes(part)) {
                         throw new RecordFormatException(
                                 "its " + part.label()
-                                        + " was not decoded, so a schema cannot encode it. Copy the record with 'millrace replay'");
+                                        + " was not decoded, so a schema cannot encode it. Copy the record with 'millrace replay TOPIC --into TOPIC'");
                     }
                     json.skipChildren();
                 }
                 case "keyWarning", "valueWarning" ->
                     throw new RecordFormatException("it may differ from its original. "
                             + RegistryFailures.sentence(json.getText())
-                            + " Copy the record with 'millrace replay', or remove '" + name + "' to store it as shown");
+                            + " Copy the record with 'millrace replay TOPIC --into TOPIC', or remove '" + name
+                            + "' to store it as shown");
                 case "keySchemaId", "keySchemaGuid", "valueSchemaId", "valueSchemaGuid" -> {
                     decoded.add(name.startsWith("key") ? RecordPart.KEY : RecordPart.VALUE);
                     json.skipChildren();

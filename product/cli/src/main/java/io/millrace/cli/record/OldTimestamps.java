@@ -52,12 +52,11 @@ final class OldTimestamps {
             producer.partitionsFor(topic); // creates a missing topic, as its first record would
             times = readTimes();
         }
-        String change = "millrace config set --topic " + topic + ' ';
         if (times.isReplaced()) {
             if (needsTimes) {
                 throw CliException.failed("Topic " + topic
                         + " would replace the time of --time-field with the time of arrival. To keep the times, run: "
-                        + change + "message.timestamp.type=CreateTime");
+                        + change("message.timestamp.type=CreateTime"));
             }
             return;
         }
@@ -70,7 +69,7 @@ final class OldTimestamps {
             }
             throw CliException.failed("Its time is " + Instant.ofEpochMilli(timestampMs) + ", and topic " + topic
                     + " keeps records for " + Amounts.duration(retention.retentionMs())
-                    + ", so retention would delete it. To keep such records, run: " + change + "retention.ms=-1");
+                    + ", so retention would delete it. To keep such records, run: " + change("retention.ms=-1"));
         }
     }
 
@@ -102,5 +101,9 @@ final class OldTimestamps {
             isRetentionAssumed = true;
             return new Response(KAFKA_DEFAULT, false);
         }
+    }
+
+    private String change(String setting) {
+        return "millrace config set --topic " + topic + ' ' + setting;
     }
 }

@@ -273,7 +273,7 @@ final class ProduceRun {
             return new CliException(
                     ExitCode.NOT_FOUND,
                     place.subject() + " was not written: topic '" + topic
-                            + "' lacks its partition. Add partitions with 'millrace topic alter', or leave the partition out.",
+                            + "' lacks its partition. Add partitions with 'millrace topic alter TOPIC --partitions N', or leave the partition out.",
                     cause);
         }
         if (ClientFailure.UNKNOWN_TOPIC.matches(cause)) {

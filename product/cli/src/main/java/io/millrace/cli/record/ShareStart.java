@@ -84,7 +84,7 @@ final class ShareStart {
             case StartPoint.Offset _, StartPoint.Last _ ->
                 throw CliException.usage(
                         "With --share, --from takes beginning, end, an age or a time. To start at an offset, use"
-                                + " 'millrace group reset'.");
+                                + " 'millrace group reset GROUP --from START'.");
         };
     }
 }

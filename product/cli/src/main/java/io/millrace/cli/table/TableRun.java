@@ -116,7 +116,7 @@ record TableRun(
                 || !query.icebergTables().isEmpty()) {
             throw CliException.usage(
                     "The query of a table reads exactly one topic, and neither its latest records, files nor tables."
-                            + " To join files, write to a topic with 'millrace sql --into', and create the table from that.");
+                            + " To join files, write to a topic with 'millrace sql QUERY --into TOPIC', and create the table from that.");
         }
         return query;
     }

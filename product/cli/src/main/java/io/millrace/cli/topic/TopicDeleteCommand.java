@@ -129,7 +129,7 @@ final class TopicDeleteCommand extends AdminCommand {
                     .ifPresent(row -> err().println("To undo this within " + Amounts.duration(row.remainingMs())
                             + ": millrace topic undelete " + (done.size() == 1 ? topic : "TOPIC")));
         } catch (KafkaException e) {
-            warn("Cannot tell whether 'millrace topic undelete' can undo this: " + e.getMessage());
+            warn("Cannot tell whether 'millrace topic undelete TOPIC' can undo this: " + e.getMessage());
         }
     }
 

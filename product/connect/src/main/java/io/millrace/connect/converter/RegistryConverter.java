@@ -332,7 +332,7 @@ public abstract class RegistryConverter implements Converter {
         String nextStep = switch (error.status()) {
             case 401, 403 ->
                 otherRegistry == null
-                        ? "Allow it for the worker's user with: millrace acl add --subject"
+                        ? "Allow it for the worker's user with: millrace acl add --user USER --subject SUBJECT --read --write"
                         : "Check " + HttpRegistryTransport.USER_INFO + ", and the permissions of that user";
             case RegistryErrorException.INCOMPATIBLE_SCHEMA ->
                 "If its consumers can handle the change, lower the subject's level with: millrace schema compatibility SUBJECT --set NONE";

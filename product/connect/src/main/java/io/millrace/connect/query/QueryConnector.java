@@ -34,6 +34,7 @@ public final class QueryConnector extends ProcessConnector {
 
     @Override
     public boolean alterOffsets(Map<String, String> config, Map<Map<String, ?>, Map<String, ?>> offsets) {
-        throw new UnsupportedOperationException("A query keeps its offsets in its group. Use 'millrace group reset'");
+        throw new UnsupportedOperationException(
+                "A query keeps its offsets in its group. Use 'millrace group reset GROUP --from START'");
     }
 }

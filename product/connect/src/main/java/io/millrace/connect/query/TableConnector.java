@@ -25,7 +25,7 @@ public final class TableConnector extends ProcessConnector {
                 ConfigDef.Type.STRING,
                 null,
                 ConfigDef.Importance.MEDIUM,
-                "As " + SubmittedQuery.option(key) + " of 'millrace table create'."));
+                "As " + SubmittedQuery.option(key) + " of 'millrace table create NAME'."));
         return keys;
     }
 

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyPlacement implements FetchedBatches.Visitor {
     private static final int FETCH_BYTES = 16 << 10;
     private static final String USE_REPLAY =
-            " Use 'millrace replay' with --partitioner, or with --keep-partitions if both topics have the same size and producers";
+            " Use 'millrace replay TOPIC --into TOPIC' with --partitioner, or with --keep-partitions if both topics have the same size and producers";
 
     private final ConsoleView view;
     private final TopicImage topic;

@@ -68,7 +68,7 @@ public record SchemaEdits(ConsoleView view) {
     private RegistryClient registry() throws ConsoleException {
         if (view.hasExternalRegistry()) {
             throw new ConsoleException("The console only reads the external registry of console.schema.registry.url."
-                    + " Send the schema to that registry, for example with 'millrace schema register'");
+                    + " Send the schema to that registry, for example with 'millrace schema register SUBJECT FILE'");
         }
         return view.registry();
     }

@@ -34,7 +34,7 @@ export function overview(page) {
 async function verdict() {
   const now = await get('overview');
   const [level, title] = now.unchecked.length ? ['partial', 'No problem was found, but some checks were skipped'] : ['good', 'The cluster is healthy'];
-  const action = 'These checks run every five seconds. Only the command millrace doctor also tests addresses, files and the object store.';
+  const action = 'These checks run every five seconds. Addresses, files and the object store are tested only by the command millrace doctor.';
   return [now.problems.length ? now.problems.map(problem) : problem({ level, title, action }), unchecked(now.unchecked)];
 }
 

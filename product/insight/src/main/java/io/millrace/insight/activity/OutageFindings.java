@@ -82,7 +82,7 @@ public final class OutageFindings {
             case TOO_MANY_ABSENT ->
                 new Explanation(
                         "are not rebuilt, because a third or more of the brokers are absent, which suggests a network fault",
-                        "Check the network, and start the brokers. If they are lost for good, run 'millrace cluster drain' for each.");
+                        "Check the network, and start the brokers. If they are lost for good, run 'millrace cluster drain BROKER' for each.");
             case COPYING ->
                 new Explanation(
                         "are being rebuilt on other brokers",

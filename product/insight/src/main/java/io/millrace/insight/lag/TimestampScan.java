@@ -42,7 +42,7 @@ final class TimestampScan implements FetchedBatches.Visitor {
         } while (System.nanoTime() - startNanos < TimeUnit.SECONDS.toNanos(SECONDS_MAX));
         throw new IOException("The search by time in " + id + " has only reached offset " + batches.nextOffset()
                 + " in " + SECONDS_MAX
-                + " s. Use 'millrace consume' or 'millrace group reset', which have no such limit");
+                + " s. Use 'millrace consume' or 'millrace group reset GROUP --from START', which have no such limit");
     }
 
     @Override

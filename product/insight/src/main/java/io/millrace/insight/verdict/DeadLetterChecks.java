@@ -60,7 +60,7 @@ final class DeadLetterChecks {
                         Level.WARNING,
                         "Dead letters of group " + row.group() + " in topic " + row.topic() + ": "
                                 + (row.isComplete() ? "" : "at least ") + row.count() + '.',
-                        "Read them with 'millrace consume', and repair the cause. Then 'millrace queue redrive' gives them back, or 'millrace topic purge' discards them.",
+                        "Read them with 'millrace consume', and repair the cause. Then 'millrace queue redrive GROUP' gives them back, or 'millrace topic purge TOPIC' discards them.",
                         mentions(row)));
         diagnosis.addForGroups(
                 Level.HINT,

@@ -104,7 +104,7 @@ public record GroupChecks(Diagnosis diagnosis, String groupId, GroupFacts group)
                                 && each.committed() < each.log().start()),
                 group.type() == GroupType.SHARE
                         ? "They get no dead letter, and workers go on with the oldest record. Raise retention.ms to avoid this."
-                        : "Consumers with auto.offset.reset=none fail until 'millrace group reset'. Raise retention.ms to avoid this.");
+                        : "Consumers with auto.offset.reset=none fail until 'millrace group reset GROUP --from START'. Raise retention.ms to avoid this.");
         if (group.type() == GroupType.SHARE
                 && seen.known().isEmpty()
                 && seen.leaderless().isEmpty()
@@ -194,7 +194,7 @@ public record GroupChecks(Diagnosis diagnosis, String groupId, GroupFacts group)
             diagnosis.error(
                     "An open transaction holds back read_committed consumers of " + partition + " at offset " + stable
                             + '.',
-                    "Find it with 'millrace transaction list', and end it with 'millrace transaction abort'.");
+                    "Find it with 'millrace transaction list', and end it with 'millrace transaction abort ID'.");
         } else if (next + 1 == end && at.lagMs() <= 0) {
             diagnosis.add(
                     Level.WARNING, standstill, "This is harmless if the last offset is a transaction marker.", place);
@@ -202,7 +202,7 @@ public record GroupChecks(Diagnosis diagnosis, String groupId, GroupFacts group)
             diagnosis.add(
                     Level.ERROR,
                     "No member has acknowledged offset " + next + " of " + partition + ", which ends at " + end + '.',
-                    "A member is slow, has stopped asking for records, or keeps releasing this one. 'millrace group describe' counts the locked records.",
+                    "A member is slow, has stopped asking for records, or keeps releasing this one. 'millrace group describe GROUP' counts the locked records.",
                     place);
         } else {
             diagnosis.add(Level.ERROR, standstill, "It fails on a record, is slow, or commits rarely.", place);

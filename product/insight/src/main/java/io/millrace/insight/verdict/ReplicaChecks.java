@@ -57,7 +57,7 @@ record ReplicaChecks(Diagnosis diagnosis, ClusterFacts facts, IntPredicate selec
                 Level.ERROR,
                 "Brokers that are down",
                 nodes.stream().filter(Node::isFenced).map(Node::id),
-                "Start them. Remove one that is lost for good with 'millrace cluster remove'.");
+                "Start them. Remove one that is lost for good with 'millrace cluster remove BROKER'.");
 
         return "None of " + nodes.size() + " is fenced.";
     }

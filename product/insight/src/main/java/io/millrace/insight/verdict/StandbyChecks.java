@@ -40,7 +40,7 @@ final class StandbyChecks {
                 status.topics().stream()
                         .filter(topic -> topic.state().equals(StandbyStatus.DELETED))
                         .map(StandbyStatus.Topic::name),
-                "If that was a mistake, run 'millrace topic undelete' there.");
+                "If that was a mistake, run 'millrace topic undelete TOPIC' there.");
         diagnosis.addForAny(
                 Diagnosis.Level.WARNING,
                 "Groups that do not get the primary's offsets",

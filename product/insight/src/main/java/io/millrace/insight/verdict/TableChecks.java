@@ -24,7 +24,7 @@ final class TableChecks {
                 .forEach(table -> diagnosis.error(
                         "Table " + table.getKey() + " (" + table.getValue().state() + "): "
                                 + table.getValue().problem(),
-                        "Repair the cause, and run its 'millrace table create' again, unless a worker has it. 'millrace table delete "
+                        "Repair the cause, and run its 'millrace table create NAME' again, unless a worker has it. 'millrace table delete "
                                 + table.getKey() + "' gives it up."));
         diagnosis.addForAny(
                 Diagnosis.Level.ERROR,

@@ -63,7 +63,7 @@ final class TeamChecks {
                                 .map(prefix -> "Remove those that are unused, or lower the limits of the prefix '"
                                         + prefix + "'.")
                                 .orElse(
-                                        "Remove those that are unused, and limit them with 'millrace quota set --prefix'."));
+                                        "Remove those that are unused, and limit them with 'millrace quota set --prefix PREFIX LIMIT=VALUE'."));
             }
         }
     }

@@ -40,8 +40,9 @@ public final class KeysWithoutEffect {
         }
         List<String> sentences = new ArrayList<>();
         if (keys.stream().anyMatch(key -> key.endsWith(KAFKA_USERS))) {
-            sentences.add("Users in " + KAFKA_USERS + " cannot log in: create them with 'millrace user create', or set"
-                    + " listener.name.NAME.plain." + KAFKA_USERS + " for the mechanism PLAIN.");
+            sentences.add(
+                    "Users in " + KAFKA_USERS + " cannot log in: create them with 'millrace user create NAME', or set"
+                            + " listener.name.NAME.plain." + KAFKA_USERS + " for the mechanism PLAIN.");
         }
         sentences.add("Configurations without effect in Millrace: " + String.join(", ", keys));
         return Optional.of(String.join(" ", sentences));

@@ -286,6 +286,7 @@ public record TeamLimits(String prefix, SortedMap<String, Long> values) {
         long value = key.equals(MEMORY_PERCENT) ? memoryPercent() : limit(key);
         String implied = key.equals(MEMORY_PERCENT) && !has(key) ? ", but at most as much as stays free" : "";
         return "The prefix '" + prefix + "' has the limit " + key + '=' + value + implied + ", and " + use + ". "
-                + remedy + ", or ask an administrator to change the limit with 'millrace quota set --prefix'.";
+                + remedy
+                + ", or ask an administrator to change the limit with 'millrace quota set --prefix PREFIX LIMIT=VALUE'.";
     }
 }

@@ -47,7 +47,7 @@ public final class TeamRules {
                 throw violation(team.refusal(
                         TeamLimits.GROUPS,
                         configuredGroups(before, team) + " of its groups have settings",
-                        "Reset those of unused groups with 'millrace config reset'"));
+                        "Reset those of unused groups with 'millrace config reset KEY'"));
             }
         }
     }

@@ -48,7 +48,7 @@ final class BackupPaths {
         }
         return found.orElseThrow(() -> new MigrationException(
                 MigrationException.Kind.NOT_FOUND,
-                "There is no backup at " + path + ". Name the file that 'millrace backup' has written."));
+                "There is no backup at " + path + ". Name the file that 'millrace backup PATH' has written."));
     }
 
     /** @param verb "read" or "write" */

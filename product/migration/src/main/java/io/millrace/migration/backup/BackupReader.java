@@ -55,7 +55,8 @@ final class BackupReader implements BatchSource {
         ByteBuffer header = ByteBuffer.allocate(BackupFormatV1.HEADER_SIZE);
         Utils.readFully(channel, header, 0);
         if (header.hasRemaining() || header.getInt(BackupFormatV1.MAGIC) != BackupFormatV1.MAGIC_VALUE) {
-            throw new MigrationException(file + " is not a backup. Name a file that 'millrace backup' has written.");
+            throw new MigrationException(
+                    file + " is not a backup. Name a file that 'millrace backup PATH' has written.");
         }
         int version = header.getInt(BackupFormatV1.VERSION);
         if (version < BackupFormatV1.VERSION_VALUE || version > BackupCatalogueV3.VERSION_VALUE) {

@@ -63,7 +63,7 @@ final class WithoutPasswords implements BatchSource {
         unknownKeys.forEach(
                 (connector, keys) -> warnings.addOmission("The backup lacks these settings of connector " + connector
                         + ", because they may be secrets: " + String.join(", ", keys)
-                        + ". A backup saves only what workers have shown in 'millrace connector describe'. Add"
+                        + ". A backup saves only what workers have shown in 'millrace connector describe NAME'. Add"
                         + " --with-passwords to save all settings, or write secrets as references and list the harmless"
                         + " settings in the connector's " + HarmlessSettings.SHOWN_KEYS + '.'));
     }

@@ -137,7 +137,7 @@ public final class GroupCopy {
                 changes.remove(partition);
                 warnings.add(
                         "Group " + group.group()
-                                + " is further in the target than in the source, and keeps those offsets. 'millrace group reset' changes them.");
+                                + " is further in the target than in the source, and keeps those offsets. 'millrace group reset GROUP --from START' changes them.");
             }
         });
         return changes;

@@ -51,6 +51,6 @@ public final class OriginRules {
                 + " in the source, but the target has a copy of the topic with the id "
                 + copiedId
                 + ". One of them was deleted and created again. The target may have the only copy of its records. Keep it with --exclude "
-                + source.name() + ", or save it with 'millrace backup' and delete it to copy the other.";
+                + source.name() + ", or save it with 'millrace backup PATH' and delete it to copy the other.";
     }
 }

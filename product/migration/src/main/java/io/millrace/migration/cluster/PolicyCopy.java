@@ -134,7 +134,7 @@ final class PolicyCopy {
             return;
         }
         String warning = MISSING_USERS + String.join(", ", missing)
-                + ". Give their passwords with --passwords FILE, or use 'millrace user create'.";
+                + ". Give their passwords with --passwords FILE, or use 'millrace user create NAME'.";
         if (passwords.isEmpty()) {
             warnings.add(warning);
         } else {
@@ -153,8 +153,8 @@ final class PolicyCopy {
             }
             String setting = key + '=' + value + " for " + owner;
             if (CopiedEntries.isLocalKey(key) || (existing != null && !existing.equals(before.get(key)))) {
-                warnings.add(
-                        "The target keeps its own value instead of " + setting + ". 'millrace config set' changes it.");
+                warnings.add("The target keeps its own value instead of " + setting
+                        + ". 'millrace config set KEY=VALUE' changes it.");
             } else {
                 missing.addAll(ResourceWriter.edits(Map.of(key, value), List.of()));
             }

@@ -155,7 +155,7 @@ final class TopicCopy {
             if (topic.takesDeadLetters()) {
                 warnings.add(
                         "The copy does not know which dead letters were redriven. If it has some, the first"
-                                + " 'millrace queue redrive' of a queue needs --copied-since with the time of the last redrive in the source.");
+                                + " 'millrace queue redrive GROUP' of a queue needs --copied-since with the time of the last redrive in the source.");
             }
         } else {
             updatePartitions(topic, found.partitions().size());
@@ -303,7 +303,7 @@ final class TopicCopy {
         if (name.equals(TIERED) && !targetHasStore()) {
             warnings.add(
                     without + "the target has no tiered storage, so its disks have to hold all records of the topic."
-                            + " To upload them, start its brokers with remote.storage.url, and set the key with 'millrace config set'.");
+                            + " To upload them, start its brokers with remote.storage.url, and set the key with 'millrace config set KEY=VALUE'.");
             return false;
         }
         if (name.equals(TopicConfigs.RESTORE_POINT_ENABLE)
@@ -332,7 +332,7 @@ final class TopicCopy {
                 warnings.add(without + e.getMessage() + '.');
             } else {
                 warnings.addOmission(without + e.getMessage() + ". Set another value with 'millrace config set --topic "
-                        + topic.name() + "'.");
+                        + topic.name() + " KEY=VALUE'.");
             }
             return false;
         }
@@ -340,7 +340,7 @@ final class TopicCopy {
                 && inTarget != null
                 && InheritedSettings.yieldsToTarget(name, value, inTarget.value())) {
             warnings.add("Topics that inherit " + name + '=' + value + " in the source have the target's value "
-                    + inTarget.value() + ". 'millrace config set' changes it.");
+                    + inTarget.value() + ". 'millrace config set KEY=VALUE' changes it.");
             return false;
         }
         return true;

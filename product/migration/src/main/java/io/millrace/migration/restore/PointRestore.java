@@ -248,7 +248,7 @@ public final class PointRestore {
         }
         List<String> secretKeys = source.point().metadata().secretKeys();
         if (!secretKeys.isEmpty() && options.selection().isWholeCluster()) {
-            warnings.add("Restore points have no secrets. Set these keys with 'millrace config set': "
+            warnings.add("Restore points have no secrets. Set these keys with 'millrace config set KEY=VALUE': "
                     + String.join(", ", secretKeys) + '.');
         }
         return List.copyOf(lacking);

@@ -31,7 +31,7 @@ public final class SchemaImport {
     private static final String ADVICE =
             "Correct that and run the command again, or leave the schemas out with --no-schemas.";
     private static final String STANDBY_ADVICE =
-            "If only this cluster has that version, run 'millrace standby create' again with --rewind.";
+            "If only this cluster has that version, run 'millrace standby create --from HOST:PORT' again with --rewind.";
     private static final String REWOUND = ".rewound";
     private static final JsonMapper JSON = new JsonMapper();
 

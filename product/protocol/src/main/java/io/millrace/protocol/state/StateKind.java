@@ -5,17 +5,17 @@ import java.util.Locale;
 /** A kind of state that clients can make grow and that stays in the heap. The shares leave room for requests and records. */
 public enum StateKind {
     METADATA(32, "Delete unused topics, ACLs, quotas, users or tokens"),
-    GROUPS(8, "Delete unused groups ('millrace group delete'), lower offsets.retention.minutes"),
-    SCHEMAS(8, "Delete unused subjects permanently ('millrace schema delete --permanent')"),
+    GROUPS(8, "Delete unused groups ('millrace group delete GROUP'), lower offsets.retention.minutes"),
+    SCHEMAS(8, "Delete unused subjects permanently ('millrace schema delete SUBJECT --permanent')"),
     SEGMENTS(8, "Raise segment.ms and segment.bytes of topics with many segments, lower their retention"),
     PRODUCERS(5, "Reuse producers instead of creating one for each task"),
     CONNECTIONS(4, "Close unused clients ('millrace cluster clients'), lower connections.max.idle.ms"),
     TRANSACTIONS(
             3,
-            "Reuse transactional ids, remove idle ones ('millrace transaction expire'), lower transactional.id.expiration.ms"),
+            "Reuse transactional ids, remove idle ones ('millrace transaction expire --prefix PREFIX --idle TIME'), lower transactional.id.expiration.ms"),
     SHARE_SESSIONS(3, "Stop unused share consumers"),
     FETCH_SESSIONS(2, "Stop unused consumers"),
-    SHARE_STATE(1, "Delete unused share groups ('millrace group delete')");
+    SHARE_STATE(1, "Delete unused share groups ('millrace group delete GROUP')");
 
     private final int heapPercent;
     private final String remedy;

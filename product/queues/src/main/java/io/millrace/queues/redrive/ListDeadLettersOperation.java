@@ -79,7 +79,7 @@ public record ListDeadLettersOperation(ShareRequests requests) implements Operat
                 .orElseThrow(() -> Errors.INVALID_CONFIG.exception((name.isEmpty()
                                 ? "Group " + request.group() + " has no dead-letter topic"
                                 : "The dead-letter topic " + name + " does not exist")
-                        + ". 'millrace queue create' sets one up."));
+                        + ". 'millrace queue create GROUP --topic TOPIC' sets one up."));
         LedLog log = LedLog.of(requests.replicas(), name, request.partition());
         long end = Math.min(request.endOffset(), log.committedEnd());
         long start = log.log().logStartOffset();

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /** Refuses writes that would exceed the {@link TeamLimits} of a subject. Soft-deleted subjects count, because they stay in memory. */
 record TeamSubjects(Supplier<ClusterImage> image, StateBudget budget) {
-    private static final String REMEDY = "Delete unused subjects or versions with 'millrace schema delete --permanent'";
+    private static final String REMEDY =
+            "Delete unused subjects or versions with 'millrace schema delete SUBJECT --permanent'";
 
     /** @throws RegistryException if the changes exceed a limit */
     void check(RegistryState before, Changes changes) {

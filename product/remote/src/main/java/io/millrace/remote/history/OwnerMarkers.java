@@ -208,7 +208,7 @@ public final class OwnerMarkers implements FolderOwnership {
                 + " runs on a copied or moved data directory, and no running broker of the cluster has used "
                 + store.url()
                 + " from its present place. It deletes no old objects, because the original may need them."
-                + " If this is a copy, stop it, and make copies with 'millrace restore' instead."
+                + " If this is a copy, stop it, and make copies with 'millrace restore PATH' instead."
                 + " If the original never runs again, go on with: millrace config set "
                 + BrokerRemoteKeys.DISCARD_HISTORY + '=' + id;
     }

@@ -53,7 +53,7 @@ public record SecondCluster(String url, String key) {
     public String message() {
         return "A second cluster with this cluster's id has used " + url
                 + ". One of the two runs on copied or older data directories. This cluster deletes no old objects, because the other"
-                + " one may need them. Stop one of them for good, and make copies with 'millrace restore' instead."
+                + " one may need them. Stop one of them for good, and make copies with 'millrace restore PATH' instead."
                 + " If this one remains, go on with: millrace config set " + BrokerRemoteKeys.DISCARD_HISTORY + '='
                 + id();
     }

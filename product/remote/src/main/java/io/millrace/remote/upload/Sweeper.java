@@ -154,7 +154,7 @@ final class Sweeper {
             return CompletableFuture.failedFuture(new IOException("it has objects from metadata version "
                     + garbage.newestBaseVersion() + ", and this cluster knows it only up to version " + newestOwn.get()
                     + ". If this cluster runs on copied data directories, stop it, and make the copy with"
-                    + " 'millrace restore' instead. If it was recovered and no cluster needs those objects, delete them:"
+                    + " 'millrace restore PATH' instead. If it was recovered and no cluster needs those objects, delete them:"
                     + " the version is the second number in their names"));
         }
         return services.sweeps

@@ -93,8 +93,9 @@ final class PointCopies {
                 logDamage(point.number(), e);
             }
         }
-        throw new IOException("No intact restore point has the log up to offset " + compactedTo
-                + ", where its compaction has ended. 'millrace restore' brings its older records into a new cluster");
+        throw new IOException(
+                "No intact restore point has the log up to offset " + compactedTo
+                        + ", where its compaction has ended. 'millrace restore PATH' brings its older records into a new cluster");
     }
 
     private void logDamage(long number, DamagedObjectException damage) {

@@ -75,7 +75,7 @@ public record ProviderTrust(String caFile) {
                 ? "its certificate is not trusted ("
                         + Throwables.getRootCause(failure).getMessage()
                         + "). Name a private CA in " + BrokerBearerTokenKeys.OIDC_CA_FILE
-                        + ", or with 'millrace login --issuer-ca'"
+                        + ", or with 'millrace login --issuer-ca FILE'"
                 : failure.toString();
     }
 }

@@ -69,7 +69,7 @@ public final class TopicDefaultsFile {
                 throw new IOException(
                         "Cannot store this broker's defaults for topics in " + file + ": " + e.getMessage()
                                 + ". The next start needs them to keep topics within the ranges of their teams. Make room on"
-                                + " that disk, or start with the former defaults and change them with 'millrace config set'",
+                                + " that disk, or start with the former defaults and change them with 'millrace config set KEY=VALUE'",
                         e);
             }
             LOG.warn("Cannot store the defaults for topics in {}. Check the disk", file, e);

@@ -50,7 +50,7 @@ final class BatchIndependence {
         return QueryException.invalid(
                 feature + " needs more than one record, but a continuous query sees each record alone."
                         + " Add --window, such as --window 1m, or run the query once without --into."
-                        + " A table has no windows: let 'millrace sql --into' write them to a topic, and create the table from that.");
+                        + " A table has no windows: let 'millrace sql QUERY --into TOPIC' write them to a topic, and create the table from that.");
     }
 
     private static void refuseIf(boolean isUsed, String feature) {

@@ -72,6 +72,6 @@ final class PeerContact {
                 ? then.get()
                 : Step.End.blocked(
                         "The primary has lost metadata, as after a start from an older copy of its disks. Only new records are copied, and nothing is deleted."
-                                + " To keep the topics, users and ACLs of this cluster, run 'millrace standby promote --force'. To take the primary's, run 'millrace standby create' again");
+                                + " To keep the topics, users and ACLs of this cluster, run 'millrace standby promote --force'. To take the primary's, run 'millrace standby create --from HOST:PORT' again");
     }
 }

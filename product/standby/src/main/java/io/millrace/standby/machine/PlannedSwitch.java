@@ -81,7 +81,7 @@ final class PlannedSwitch {
                     "The switch waits for these topics or groups, and the primary takes no records: "
                             + Stream.concat(at.found.stopped.stream().sorted(), at.found.groupsBehind.stream())
                                     .collect(Collectors.joining(", "))
-                            + ". See 'millrace standby status'. To let the primary go on, run 'millrace standby create' again.");
+                            + ". See 'millrace standby status'. To let the primary go on, run 'millrace standby create --from HOST:PORT' again.");
         }
         return reached.filter(_ -> !topics.lacksPartitions(primary))
                 .map(this::stopIfFinal)

@@ -161,7 +161,7 @@ public final class StatusReport {
                                     + names(found.purged.keySet().stream()
                                             .map(TopicPartition::topic)
                                             .distinct())
-                                    + ". To copy them, delete these topics here. To give them up, run 'millrace topic purge' on the primary."));
+                                    + ". To copy them, delete these topics here. To give them up, run 'millrace topic purge TOPIC' on the primary."));
         }
         found.wayBack
                 .filter(problem -> !problem.isEmpty())
@@ -169,7 +169,7 @@ public final class StatusReport {
                         false,
                         false,
                         "The primary could not follow this cluster after a switch. " + problem
-                                + " Correct that, and run 'millrace standby create' again.")));
+                                + " Correct that, and run 'millrace standby create --from HOST:PORT' again.")));
         return refusals;
     }
 

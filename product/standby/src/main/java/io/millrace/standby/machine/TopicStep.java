@@ -91,14 +91,14 @@ sealed interface TopicStep {
     private static TopicStep rewind(Local local, DescribePrimaryCall.Source source, long surplus, boolean mayTruncate) {
         if (surplus > 0 && !mayTruncate) {
             return new Conflict("Records here that the primary lacks: " + surplus
-                    + ". To put them aside and copy the topic, run 'millrace standby create' again with "
+                    + ". To put them aside and copy the topic, run 'millrace standby create --from HOST:PORT' again with "
                     + StandbyStatus.REWIND_OPTION + '.');
         }
         boolean mayLackRecords = local.compaction() == Compaction.ONLY_HERE
                 && local.ends().stream().anyMatch(end -> end > 0);
         if (mayLackRecords && !mayTruncate) {
             return new Conflict(
-                    "This cluster has compacted it, and the primary does not. To copy it from its start, run 'millrace standby create' again with "
+                    "This cluster has compacted it, and the primary does not. To copy it from its start, run 'millrace standby create --from HOST:PORT' again with "
                             + StandbyStatus.REWIND_OPTION + '.');
         }
         if (local.ends().size() > source.partitions()) {

@@ -51,7 +51,7 @@ public final class ReturnedLogs {
         Path directory = directoryOf(volume, other.get());
         LOG.error(
                 "{} has the topic id {}, but the checkpoint has {}. One of them is an older copy. Moving the log to {}."
-                        + " Read it with 'millrace log dump'",
+                        + " Read it with 'millrace log dump PATH'",
                 path,
                 other.get(),
                 log.topicId(),

@@ -86,7 +86,7 @@ final class GapBatches {
         } else if (open.sequel() != Sequel.ABORT) {
             throw new PolicyViolationException("Offsets " + range.firstOffset() + " to " + range.lastOffset()
                     + " may have had the marker of any of several transactions, so aborted records could become visible."
-                    + " Delete the records up to there instead: millrace topic purge");
+                    + " Delete the records up to there instead: millrace topic purge TOPIC --before TIME");
         }
     }
 

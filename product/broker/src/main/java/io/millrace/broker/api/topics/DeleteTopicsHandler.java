@@ -127,7 +127,7 @@ public record DeleteTopicsHandler(MetadataLog metadata, boolean enabled, Deleted
         }
         if (topicImage.isPresent() && InternalTopics.isSchemas(topicImage.get().id())) {
             return invalid(InternalTopics.SCHEMAS + " holds the schema registry and cannot be deleted."
-                    + " Delete subjects with: millrace schema delete");
+                    + " Delete subjects with: millrace schema delete SUBJECT");
         }
         return topicImage.isPresent()
                 ? Optional.empty()

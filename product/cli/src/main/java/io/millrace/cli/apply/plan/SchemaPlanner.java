@@ -156,7 +156,7 @@ final class SchemaPlanner {
                     id,
                     "The new version " + number
                             + " would lack the rules or metadata of its original, which files cannot hold."
-                            + " Copy the subject with 'millrace migrate', or register that version with the registry's REST API."
+                            + " Copy the subject with 'millrace migrate --from HOST:PORT', or register that version with the registry's REST API."
                             + " To register it without them, remove 'omitted' from its entry.");
         }
         if (version.isRenumbered()) {

@@ -113,7 +113,7 @@ record TopicsPlanner(PlanDraft draft) {
                     id,
                     "It has " + present.partitions() + " partitions, and their number cannot shrink to "
                             + wanted.partitions()
-                            + ". Correct the file, or copy the records to a new topic with 'millrace replay'.");
+                            + ". Correct the file, or copy the records to a new topic with 'millrace replay TOPIC --into TOPIC'.");
         }
     }
 

@@ -47,7 +47,7 @@ record UserPlanner(PlanDraft draft) {
             draft.problem(
                     id,
                     "This command logs in as that user, so it cannot change the password. Log in as another one,"
-                            + " or use 'millrace user create --replace'.");
+                            + " or use 'millrace user create NAME --replace'.");
         } else {
             draft.add(Change.Action.ALTER, id, "new password", "", new ChangeRequest.SetPassword(password));
         }
@@ -58,7 +58,7 @@ record UserPlanner(PlanDraft draft) {
             draft.warn(
                     id,
                     "It stays, because " + (isOwn(id) ? "this command logs in with it" : "it is a super user")
-                            + ". Add it to 'users', or delete it with 'millrace user delete'.");
+                            + ". Add it to 'users', or delete it with 'millrace user delete NAME'.");
             return;
         }
         draft.wanted.userGroups().forEach((group, members) -> {

@@ -59,7 +59,7 @@ public final class BrokerBearerTokenKeys {
                         .doc("Secret of oidc.client.id. Set it if the provider does not allow a public client."),
                 broker(OIDC_SCOPES, LIST, DEFAULT_SCOPES, ValidValues.any())
                         .doc(
-                                "Scopes that the console and millrace login ask for. Add groups or offline_access if the provider needs"
+                                "Scopes that the console and 'millrace login' ask for. Add groups or offline_access if the provider needs"
                                         + " them to send groups or a refresh token."),
                 broker(OIDC_GROUPS_CLAIM, STRING, null, ValidValues.claimPath())
                         .doc(

@@ -16,12 +16,21 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A string or a number within a record.
+ * A string, a number, a boolean or the name of a field within a record.
  *
  * @param path starts with the part of the record. The elements of a list have the path of the list
  * @param text in lower case, and without the space around it
  */
-record JsonLeaf(List<String> path, String text, boolean isText) {
+record JsonLeaf(List<String> path, String text, Kind kind) {
+    enum Kind {
+        TEXT,
+        NUMBER_OR_BOOLEAN,
+        /** The name of the field at the path. A map has data there. */
+        NAME,
+        /** A part of the record that a star copies, or a field in it. */
+        COPIED
+    }
+
     private static final JsonFactory JSON =
             new BoundedJsonFactory(new JsonFactoryBuilder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS));
 
@@ -34,32 +43,24 @@ record JsonLeaf(List<String> path, String text, boolean isText) {
         text = text.strip().toLowerCase(Locale.ROOT);
     }
 
-    static List<JsonLeaf> allOf(@Nullable String value) {
+    /** Leaves out NULL and empty strings, which reveal nothing. */
+    static List<JsonLeaf> allOf(String part, @Nullable String json) {
         List<JsonLeaf> leaves = new ArrayList<>();
-        forEachToken(value, parser -> {
-            boolean isText = parser.hasToken(JsonToken.VALUE_STRING);
-            if (isText || parser.currentToken().isNumeric()) {
-                leaves.add(new JsonLeaf(path(parser.getParsingContext()), parser.getText(), isText));
+        forEachToken(json, parser -> {
+            JsonToken token = parser.currentToken();
+            boolean isName = token == JsonToken.FIELD_NAME;
+            if ((isName || (token.isScalarValue() && token != JsonToken.VALUE_NULL))
+                    && !parser.getText().isBlank()) {
+                Kind kind = isName ? Kind.NAME : token == JsonToken.VALUE_STRING ? Kind.TEXT : Kind.NUMBER_OR_BOOLEAN;
+                leaves.add(new JsonLeaf(path(List.of(part), parser.getParsingContext()), parser.getText(), kind));
             }
         });
         return leaves;
     }
 
-    /** Returns the names of all fields as texts, because a map has data there. Each has the path of its object, or {@code value.*} at the top. */
-    static List<JsonLeaf> namesOf(@Nullable String value) {
-        List<JsonLeaf> names = new ArrayList<>();
-        forEachToken(value, parser -> {
-            if (parser.hasToken(JsonToken.FIELD_NAME)) {
-                List<String> object = path(parser.getParsingContext().getParent());
-                names.add(new JsonLeaf(
-                        object.size() > 1 ? object : List.of(RowEncoding.VALUE, "*"), parser.getText(), true));
-            }
-        });
-        return names;
-    }
-
-    private static List<String> path(JsonStreamContext context) {
-        List<String> path = context.inRoot() ? new ArrayList<>(List.of(RowEncoding.VALUE)) : path(context.getParent());
+    /** @param root the path of the whole JSON text */
+    static List<String> path(List<String> root, JsonStreamContext context) {
+        List<String> path = context.inRoot() ? new ArrayList<>(root) : path(root, context.getParent());
         if (context.inObject()) {
             path.add(context.getCurrentName());
         }
@@ -81,14 +82,5 @@ record JsonLeaf(List<String> path, String text, boolean isText) {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    /** The last step of the path, as {@link FieldSpellings#letters}. */
-    String name() {
-        return FieldSpellings.letters(path.getLast());
-    }
-
-    JsonLeaf asText() {
-        return new JsonLeaf(path, text, true);
     }
 }

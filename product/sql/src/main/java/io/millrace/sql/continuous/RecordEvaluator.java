@@ -102,9 +102,9 @@ final class RecordEvaluator {
         Query planned = plan.query().withDecimalsOnlyWhereNamed();
         this.table = planned.tables().getFirst();
         this.query = evaluation.prepare(planned);
-        this.spellings = new FieldSpellings(planned.tree(), table.paths());
-        this.masked = new MaskedValues(
-                spellings.masks(), Stream.concat(table.paths().stream(), plan.impliedFields().stream()));
+        var edits = new FieldEdits(planned.tree());
+        this.spellings = new FieldSpellings(planned.tree(), table.paths(), edits.masks());
+        this.masked = new MaskedValues(edits);
         boolean hasStar = original.tree()
                 .path("select_list")
                 .valueStream()
@@ -289,7 +289,7 @@ final class RecordEvaluator {
             evaluation.engine().rows(select.sql(), cells -> rows.add(Row.of(cells, plan, select)));
         });
         visible.clear(); // the query would keep these records on the heap beside those of the next batch
-        if (spellings.hasMasks() || plan.copied().contains(RowEncoding.HEADERS)) {
+        if (masked.hasMasks() || plan.copied().contains(RowEncoding.HEADERS)) {
             checkRows(records, rows);
         }
         query.warnings(WarningKind.TYPE_NOTE).forEach(evaluation.notices()::once);
@@ -319,31 +319,41 @@ final class RecordEvaluator {
     }
 
     private void requireMasked(ConsumerRecord<byte[], byte[]> source, List<Row> rows) {
-        if (!spellings.hasMasks()) {
+        if (!masked.hasMasks()) {
             return;
         }
-        List<JsonLeaf> passed = unnamedTexts(source);
-        var copies = masked.copiesIn(wholeValues.apply(source), passed);
+        List<JsonLeaf> fields = new ArrayList<>();
         for (Row row : rows) {
-            spellings.requireMasked(row.key());
-            spellings.requireMasked(row.value());
-            masked.requireNoCopy(copies, row.key(), List.of());
-            masked.requireNoCopy(copies, row.value(), passed);
+            fields.addAll(masked.passedOn(RowEncoding.KEY, row.key()));
+            fields.addAll(masked.passedOn(RowEncoding.VALUE, row.value()));
         }
+        masked.requireNoCopy(wholeValues.apply(source), fields, unnamedTexts(source));
     }
 
     /** Decodes leniently, so that the texts within an encoded key are found too. */
     private List<JsonLeaf> unnamedTexts(ConsumerRecord<byte[], byte[]> source) {
         List<JsonLeaf> texts = new ArrayList<>();
         if (unnamedParts.contains(RowEncoding.KEY) && source.key() != null) {
-            texts.add(new JsonLeaf(List.of(RowEncoding.KEY), Utils.utf8(source.key()), true));
+            texts.add(new JsonLeaf(List.of(RowEncoding.KEY), Utils.utf8(source.key()), JsonLeaf.Kind.COPIED));
+            texts.addAll(copiedFields(RowEncoding.KEY, Utils.utf8(source.key())));
+        }
+        if (unnamedParts.contains(RowEncoding.VALUE)) {
+            texts.addAll(copiedFields(RowEncoding.VALUE, wholeValues.apply(source)));
         }
         for (Header header : source.headers()) {
             if (unnamedParts.contains(RowEncoding.HEADERS) && header.value() != null) {
-                texts.add(new JsonLeaf(List.of(RowEncoding.HEADERS, header.key()), Utils.utf8(header.value()), true));
+                texts.add(new JsonLeaf(
+                        List.of(RowEncoding.HEADERS, header.key()), Utils.utf8(header.value()), JsonLeaf.Kind.COPIED));
             }
         }
         return texts;
+    }
+
+    private static List<JsonLeaf> copiedFields(String part, @Nullable String json) {
+        return JsonLeaf.allOf(part, json).stream()
+                .filter(field -> field.kind() != JsonLeaf.Kind.NAME)
+                .map(field -> new JsonLeaf(field.path(), field.text(), JsonLeaf.Kind.COPIED))
+                .toList();
     }
 
     private Select statement() {

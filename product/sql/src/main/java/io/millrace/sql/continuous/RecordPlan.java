@@ -241,7 +241,7 @@ record RecordPlan(
         node.forEach(child -> addUpdatedFields(child, paths));
     }
 
-    static Stream<String> changedNames(JsonNode star) {
+    private static Stream<String> changedNames(JsonNode star) {
         return Stream.concat(
                         star.path("exclude_list").valueStream(),
                         star.path("replace_list").valueStream().map(each -> each.path("key")))

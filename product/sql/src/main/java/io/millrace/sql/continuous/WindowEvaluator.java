@@ -1,7 +1,5 @@
 package io.millrace.sql.continuous;
 
-import com.google.common.collect.LinkedHashMultimap;
-import com.google.common.collect.SetMultimap;
 import io.millrace.sql.Query;
 import io.millrace.sql.QueryException;
 import io.millrace.sql.RecordSource;
@@ -23,7 +21,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.jspecify.annotations.Nullable;
 
 /** Runs a query on the records of one window, with the types of these records only. */
 final class WindowEvaluator {
@@ -58,10 +55,10 @@ final class WindowEvaluator {
         this.relation = parsed.relation();
         this.query = evaluation.prepare(parsed);
         this.table = parsed.tables().getFirst();
-        this.spellings = new FieldSpellings(parsed.tree(), table.paths());
+        var edits = new FieldEdits(parsed.tree());
+        this.spellings = new FieldSpellings(parsed.tree(), table.paths(), edits.masks());
+        this.masked = new MaskedValues(edits);
         this.impliedFields = RecordPlan.impliedFields(parsed.tree().findParents("relation_name"));
-        this.masked =
-                new MaskedValues(spellings.masks(), Stream.concat(table.paths().stream(), impliedFields.stream()));
         evaluation.check(() -> query.runOnPart(_ -> RecordSource.of(List.of()), () -> store(0, 0)));
     }
 
@@ -173,7 +170,7 @@ final class WindowEvaluator {
         query.forgetTypes();
         try {
             query.runOnPart(_ -> records, work);
-            if (spellings.hasMasks()) {
+            if (masked.hasMasks()) {
                 requireMasked(records);
             }
         } catch (QueryException e) {
@@ -209,29 +206,31 @@ final class WindowEvaluator {
 
     /** A row does not name its records, so each is compared with the copies in all records. */
     private void requireMasked(RecordSource records) {
-        forEachCell(spellings::requireMasked);
         var wholeValues = RecordTypes.wholeValues(evaluation.decoding());
-        SetMultimap<String, MaskedValues.Copy> copies = LinkedHashMultimap.create();
+        Map<String, JsonLeaf> copies = new HashMap<>();
         long characters = 0;
         try (RecordSource.Cursor all = records.open()) {
-            var entry = all.next();
-            while (entry != null) {
-                var found = masked.copiesIn(wholeValues.apply(entry), List.of());
+            for (var entry = all.next(); entry != null; entry = all.next()) {
+                var found = masked.copiesIn(wholeValues.apply(entry));
                 copies.putAll(found);
-                characters += found.entries().stream()
-                        .mapToLong(copy -> copy.getKey().length() + COPY_OVERHEAD)
+                characters += found.entrySet().stream()
+                        .mapToLong(copy ->
+                                copy.getKey().length() + copy.getValue().text().length() + COPY_OVERHEAD)
                         .sum();
-                entry = all.next();
-                if (characters > (entry == null ? 0 : COPY_CHARACTERS_MAX)) {
-                    forEachCell(cell -> masked.requireNoCopy(copies, cell, List.of()));
+                if (characters > COPY_CHARACTERS_MAX) {
+                    checkRows(copies);
                     copies.clear();
                     characters = 0;
                 }
             }
         }
+        checkRows(copies);
     }
 
-    private void forEachCell(Consumer<@Nullable String> action) {
-        evaluation.engine().rows("SELECT k, v FROM " + ROWS, row -> row.forEach(action));
+    private void checkRows(Map<String, JsonLeaf> copies) {
+        evaluation.engine().rows("SELECT k, v FROM " + ROWS, row -> {
+            masked.requireNoneOf(copies, masked.passedOn(RowEncoding.KEY, row.get(0)));
+            masked.requireNoneOf(copies, masked.passedOn(RowEncoding.VALUE, row.get(1)));
+        });
     }
 }

@@ -108,22 +108,6 @@ class EvaluatorsTest {
     }
 
     @Test
-    void maskCoversLongNumbersAndShortNamesWithinOtherFields() {
-        String mask = "SELECT * REPLACE (struct_update(value, a := 'x') AS value) FROM t";
-        for (String leak : List.of(
-                "{'a':4111111111111111,'b':'paid with 4111111111111111'}",
-                "{'a':4111111111111111,'b':4111111111111111}",
-                "{'a':4155550123,'b':'+14155550123'}",
-                "{'a':'Ann Lee','b':'Dear Ann Lee,'}")) {
-            assertThatThrownBy(() -> run(mask, records(leak)), leak).hasMessageContaining("value.b has the same value");
-        }
-        for (String number : List.of("1799176041", "1799176041588", "1799176041588123", "250000000", "12345678")) {
-            assertThat(run(mask, records("{'a':" + number + ",'b':" + number + "}")))
-                    .hasSize(1);
-        }
-    }
-
-    @Test
     void maskingKeepsTombstones() {
         for (String mask : List.of(
                 "* REPLACE (struct_update(value, e := upper(value.e)) AS value)",
@@ -170,7 +154,9 @@ class EvaluatorsTest {
                 + " ELSE struct_update(value.before, e := 'B') END";
         var deletion = records("{'before':{'e':'b'},'after':null}");
         assertThat(run("SELECT " + row + " AS r FROM t", deletion)).containsExactly("0 null {'r':{'e':'B'}} []");
-        assertThat(run("SELECT struct_update(value, after := " + row + ") AS value FROM t", deletion))
+        assertThat(run(
+                        "SELECT struct_update(value, after := " + row + ", before := value.before) AS value FROM t",
+                        deletion))
                 .containsExactly("0 null {'before':{'e':'b'},'after':{'e':'B'}} []");
     }
 
@@ -440,7 +426,7 @@ class EvaluatorsTest {
         assertThat(run("SELECT value.* EXCLUDE (phone2, min) FROM t", records("{'phone1':1,'max':2}")))
                 .hasSize(1);
         assertThat(run(
-                        "SELECT struct_update(value, id := 1, userId := value.user_id) AS value FROM t",
+                        "SELECT struct_update(value, id := 1, userId := value.user_id, item := value.item) AS value FROM t",
                         records("{'user_id':7,'item':{'id':2}}")))
                 .hasSize(1);
     }
@@ -488,11 +474,11 @@ class EvaluatorsTest {
         var lenient = new Evaluation(engine, evaluation.decoding(), true, true, Path.of(""), evaluation.notices());
         Query query = Query.parse(engine, "SELECT " + mask + " FROM t");
         var records = records(
-                "{'email':'a@x','billing':{'email':'a@x'}}",
-                "{'email':'a@x','emailAddress':'A@X'}",
-                "{'email':'a@x','notes':[{'text':'Write to a@x'}]}",
-                "{'email':'a@x','billing':{'email':'b@x'}}",
-                "{'email':'a@x','billing':{'shop':'shop@y'}}");
+                "{'email':'ann@x.org','billing':{'email':'ann@x.org'}}",
+                "{'email':'ann@x.org','emailAddress':'ANN@X.ORG'}",
+                "{'email':'ann@x.org','notes':[{'text':'Write to ann@x.org'}]}",
+                "{'email':'ann@x.org','billing':{'email':'b@x'}}",
+                "{'email':'ann@x.org','billing':{'shop':'shop@y'}}");
 
         new RecordEvaluator(lenient, query).run(records, this::send, letters::add);
         expectLetters("0 FAILED", "1 FAILED", "2 FAILED", "3 FAILED");
@@ -500,30 +486,39 @@ class EvaluatorsTest {
                 .runWithoutFailing(RecordSource.of(records), 0, 1_000, this::send, letters::add);
         expectLetters("0 FAILED", "1 FAILED", "2 FAILED", "3 FAILED");
 
-        assertThat(sent).hasSize(2).allMatch(row -> row.contains("shop@y") && !row.contains("a@x"));
+        assertThat(sent).hasSize(2).allMatch(row -> row.contains("shop@y") && !row.contains("ann@x.org"));
         assertThatThrownBy(() -> run(query.text(), records.subList(0, 1)))
-                .hasMessageContainingAll("value.email", "value.billing.email")
-                .hasMessageNotContaining("a@x");
+                .hasMessageContainingAll("'email'", "value.billing.email")
+                .hasMessageNotContaining("ann@x.org");
     }
 
     @ParameterizedTest
     @CsvSource(delimiterString = " => ", quoteCharacter = '`', textBlock = """
             value.* EXCLUDE (card) => {'card':{'number':'4111111111111111'},'raw':'paid by 4111111111111111'}
-            value.* REPLACE (round(value.salary, -4) AS salary) => {'salary':123456,'base_salary':123456}
-            value.* REPLACE (0 AS salary) => {'salary':123456,'base_salary':123456}
+            struct_update(value, a := 'x') AS value => {'a':4111111111111111,'b':'paid with 4111111111111111'}
+            struct_update(value, a := 'x') AS value => {'a':4111111111111111,'b':4111111111111111}
+            struct_update(value, a := NULL) AS value => {'a':4155550123,'b':'+14155550123'}
+            value.* REPLACE (left(md5(value.a), 8) AS a) => {'a':'Anne Lee','b':'Dear Anne Lee,'}
+            value.* REPLACE (CASE WHEN value.a <> '' THEN '*' END AS a) => {'a':'password','b':'/in?p=password'}
+            json_merge_patch(to_json(value), {o: {a: NULL}}) AS value => {'o':{'a':'password','b':'password'}}
+            value.* EXCLUDE (born) => {'born':'2026-01-31T10:00:00Z','at':'2026-01-31T10:00:00Z'}
+            value.* EXCLUDE (ip) => {'ip':'10.0.0.1','upstream':'10.0.0.12:8080'}
+            value.* EXCLUDE (state) => {'state':'delivered','text':'It was delivered'}
+            value.* EXCLUDE (n) => {'n':1234567890,'m':1234567890}
+            value.* EXCLUDE (before) => {'before':{'n':'ORD-12345'},'after':{'n':'ORD-12345'}}
             """)
-    void maskStopsAtCopiesOfNumbersAndOfTheFieldsOfAnObject(String columns, String value) {
+    void maskStopsAtAValueOfEightCharactersInAnotherField(String columns, String value) {
         assertThatThrownBy(() -> run("SELECT " + columns + " FROM t", records(value)))
                 .hasMessageContaining("has the same value");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"'by':{'A@x':1}", "'by':[{'to a@x':null}]", "'a@x':true"})
+    @ValueSource(strings = {"'by':{'Ann@x.org':1}", "'by':[{'to ann@x.org':null}]", "'ann@x.org':true"})
     void maskStopsAtItsValueInTheKeysOfAMap(String field) {
         for (String mask : List.of("value.* EXCLUDE (email)", "struct_update(value, email := '*') AS value")) {
-            assertThatThrownBy(() -> run("SELECT " + mask + " FROM t", records("{'email':'a@x'," + field + "}")))
+            assertThatThrownBy(() -> run("SELECT " + mask + " FROM t", records("{'email':'ann@x.org'," + field + "}")))
                     .hasMessageContaining("has the same value")
-                    .hasMessageNotContaining("a@x");
+                    .hasMessageNotContaining("ann@x.org");
         }
     }
 
@@ -532,21 +527,57 @@ class EvaluatorsTest {
             strings = {
                 "'user':'h+a@ex.com','link':'/out?to=H%2Ba%40ex.com&rate=5%'",
                 "'user':'h@ex.com','link':'/in?next=%2Fout%3Fto%3Dh%2540ex.com'",
-                "'user':'Jürgen Smith','link':'/find?q=J%C3%BCrgen+Smith'",
-                "'user':'jsmith','createdByUser':'JSmith'"
+                "'user':'Jürgen Smith','link':'/find?q=J%C3%BCrgen+Smith'"
             })
-    void maskStopsAtEncodedCopiesAndAtWordsUnderARelatedName(String fields) {
+    void maskStopsAtEncodedCopies(String fields) {
         assertThatThrownBy(() -> run("SELECT value.* EXCLUDE (user) FROM t", records('{' + fields + '}')))
                 .hasMessageContaining("has the same value");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"{'user':{'email':'m@x'}}", "{'email':'a@x','contacts':[{'email':'m@x'}]}"})
-    void maskStopsAtAnotherAddressUnderItsName(String value) {
+    @ValueSource(
+            strings = {
+                "{'user':{'email':'m@x'}}",
+                "{'email':'a@x','contacts':[{'email':'m@x'}]}",
+                "{'email':'a@x','notify':{'email':true}}",
+                "{'email':'a@x','old':{'e_mail':{'home':'m@x'}}}"
+            })
+    void maskStopsAtItsNameAtAnotherPath(String value) {
         var records = records("{'email':'b@x'}", value);
         assertThatThrownBy(
                         () -> run("SELECT struct_update(value, email := sha256(value.email)) AS value FROM t", records))
-                .hasMessageContaining(".email has an address too");
+                .hasMessageContaining("has that name too");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = " => ", quoteCharacter = '`', textBlock = """
+            struct_update(value, email := NULL, l := value.l) AS value => true
+            value.* EXCLUDE (email) REPLACE (value.l AS l) => true
+            struct_update(value, email := NULL, l := list_transform(value.l, lambda c: struct_update(c, email := c.email, cc := c.cc))) AS value => true
+            struct_update(value, email := NULL, l := list_transform(value.l, lambda c: struct_update(c, email := sha256(c.email), cc := NULL))) AS value => false
+            value.* EXCLUDE (email) REPLACE ([struct_update(c, email := md5(c.email), cc := '*') FOR c IN value.l IF c.n > 0] AS l) => false
+            struct_update(value, email := md5(value.email), l := NULL) => false
+            json_merge_patch(to_json(value), json_object('email', md5(value.email), 'l', NULL)) AS value => false
+            sha256(value.email) AS email, value.l[1].n => false
+            """)
+    void adviceOfAMaskWorksForAListOfObjects(String columns, boolean keepsAddresses) {
+        var records = records("{'email':'ann@x.org','l':[{'email':'bob@x.org','cc':'ann@x.org','n':1}]}", "{'n':1}");
+        assertThat(run("SELECT " + columns + " FROM t", records)).hasSize(2);
+        new WindowEvaluator(evaluation, Query.parse(engine, "SELECT " + columns + " FROM t"))
+                .run(RecordSource.of(records), 0, 1_000, this::send);
+        assertThat(sent).hasSize(4).filteredOn(row -> row.contains("@")).hasSize(keepsAddresses ? 2 : 0);
+    }
+
+    @Test
+    void maskStopsAtTheKeyAndAtTheNameOfAHeaderThatAStarCopies() {
+        String mask = "SELECT * REPLACE (struct_update(value, user := '*') AS value) FROM t";
+        assertThatThrownBy(() -> run(mask, records("{'user':'k0'}"))).hasMessageContaining("key has the same value");
+        var records = records("{'user':'a'}");
+        assertThat(run(mask, records)).hasSize(1);
+        records.getFirst().headers().add("User", Utils.utf8("b"));
+        assertThatThrownBy(() -> run(mask, records)).hasMessageContaining("headers.User has that name too");
+        String ofKey = "SELECT * REPLACE (struct_update({user: key}, user := '*') AS key) FROM t";
+        assertThatThrownBy(() -> run(ofKey, records("{'user':'a'}"))).hasMessageContaining("value.user has that name");
     }
 
     @ParameterizedTest
@@ -562,31 +593,29 @@ class EvaluatorsTest {
 
     @ParameterizedTest
     @CsvSource(delimiterString = " => ", quoteCharacter = '`', textBlock = """
-            value.* EXCLUDE (id, country) => {'id':1,'country':'DE','item':{'id':1,'country':'DE'},'n':1}
-            value.* EXCLUDE (name) => {'name':'Ann Smith','product':{'name':'Tea'}}
-            value.* EXCLUDE (name, born) => {'name':'unknown','city':'Unknown','born':'2026-01-31T10:00:00Z','at':'2026-01-31T10:00:00Z'}
-            value.* EXCLUDE (email) => {'email':'a@x','text':'100% of 5%zz %24 b%40x'}
+            value.* EXCLUDE (id, country) REPLACE (value.item AS item) => {'id':1,'country':'DE','item':{'id':1,'country':'DE'},'n':1}
+            struct_update(value, name := NULL, product := value.product) AS value => {'name':'Ann Smith','product':{'name':'Tea'}}
+            value.* EXCLUDE (name) => {'name':'unknown','city':'Unknown','pet':{'name':null}}
+            value.* EXCLUDE (email) => {'email':'ann@x.org','text':'100% of 5%zz %24 b%40x'}
             value.* EXCLUDE (name) => {'name':'Paris','city':'Paris'}
             value.* EXCLUDE (name) => {'name':'Guest','type':'guest'}
             value.* EXCLUDE (name) => {'name':'Ed Le','item':'Red Leather Bag'}
-            value.* EXCLUDE (ip) => {'ip':'10.0.0.1','upstream':'10.0.0.12:8080'}
-            value.* EXCLUDE (state) => {'state':'delivered','text':'It was delivered'}
-            value.* EXCLUDE (sent, n) => {'sent':'2026-01-31','paid':'2026-01-31','n':1234567890,'m':1234567890}
-            value.* EXCLUDE (email, seen) => {'email':'a@x','seen':{'a@x':1},'votes':{'b@y':2}}
-            struct_update(value, email := '*', seen := value.seen) AS value => {'email':'a@x','seen':{'a@x':1}}
-            value.* EXCLUDE (email), value.email AS contact => {'email':'a@x'}
-            value.* REPLACE (lower(value.email) AS email) => {'email':'A@x','billing':{'email':'A@x'}}
-            struct_update(value, email := '*', login := value.login) AS value => {'email':'a@x','login':'a@x'}
-            struct_update(value.after, email := '*') AS value => {'after':{'email':'a@x'},'before':{'email':'a@x'}}
-            value.* REPLACE (lower(value.email) AS email) => {'email':'A@x','shop':{'email':'b@y'}}
-            value.* EXCLUDE (email), value.shop.email AS shop_address => {'email':'a@x','shop':{'email':'b@y'}}
-            value.* EXCLUDE (email) => {'email':'a@x','notify':{'email':'weekly'}}
-            value.* EXCLUDE (before) => {'before':{'email':'a@x','n':'ORD-12345'},'after':{'email':'a@x','n':'ORD-12345'}}
+            value.* REPLACE (0 AS salary) => {'salary':1234567,'base_salary':1234567}
+            value.* EXCLUDE (email, seen) => {'email':'ann@x.org','seen':{'ann@x.org':1},'votes':{'b@y':2}}
+            struct_update(value, email := '*', seen := value.seen) AS value => {'email':'ann@x.org','seen':{'ann@x.org':1}}
+            value.* EXCLUDE (email), value.email AS contact => {'email':'ann@x.org'}
+            value.* REPLACE (lower(value.email) AS email) => {'email':'Ann@x.org','billing':{'email':'Ann@x.org'}}
+            value.* REPLACE (value.email.upper() AS email) => {'email':'ann@x.org','shop':{'email':'b@y'}}
+            struct_update(value, email := '*', login := value.login) AS value => {'email':'ann@x.org','login':'ann@x.org'}
+            struct_update(value.after, email := '*') AS value => {'after':{'email':'ann@x.org'},'before':{'email':'ann@x.org'}}
+            value.* EXCLUDE (before) REPLACE (value.after AS after) => {'before':{'n':'ORD-12345'},'after':{'n':'ORD-12345'}}
+            value.* REPLACE (round(value.salary, -4) AS salary) => {'salary':12345678,'base_salary':12345678}
+            value.* REPLACE (value.id::VARCHAR AS id) => {'id':12345678,'item':{'id':12345678}}
             value.* REPLACE (round(value.price * 1.19, 2) AS price) => {'price':129.99,'list_price':129.99}
             struct_update(value, price := value.price * 2) AS value => {'price':129.99,'list_price':129.99}
             value.* REPLACE (to_timestamp(value.ts / 1000) AS ts) => {'ts':1769860800000,'created_ts':1769860800000}
             """)
-    void maskAcceptsValuesThatAreEqualByChanceOrKeptByName(String columns, String value) {
+    void maskAcceptsShortValuesCalculationsAndFieldsThatAreKeptByName(String columns, String value) {
         assertThat(run("SELECT " + columns + " FROM t", records(value))).hasSize(1);
     }
 

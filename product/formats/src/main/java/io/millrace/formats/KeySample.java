@@ -65,6 +65,12 @@ public record KeySample(int partitionCount, Set<Key> keys) {
         });
     }
 
+    /** Returns the only partitioner that explains the keys, if they are too many to fit it by chance. */
+    public Optional<KeyPartitioner> provenPartitioner() {
+        List<KeyPartitioner> fitting = all(each -> fits(each, partitionCount));
+        return isLarge() && fitting.size() == 1 ? Optional.of(fitting.getFirst()) : Optional.empty();
+    }
+
     /** Returns all partitioners that can have placed the keys. */
     List<KeyPartitioner> candidates() {
         List<KeyPartitioner> exact = all(each -> fits(each, partitionCount));

@@ -52,7 +52,7 @@ public final class SplitKeys {
 
     /** Returns another partition in which this pass has seen the key. */
     public OptionalInt add(byte[] key, int partition) {
-        long hash = Hashing.farmHashFingerprint64().hashBytes(key).asLong();
+        long hash = hash(key);
         if (hash < firstHash || hash > lastHash) {
             return OptionalInt.empty();
         }
@@ -62,6 +62,16 @@ public final class SplitKeys {
             lastHash = partitionsByHash.lastKey();
         }
         return first == null || first == partition ? OptionalInt.empty() : OptionalInt.of(first);
+    }
+
+    /** Returns the partition in which this pass has seen the key first. */
+    public OptionalInt partitionOf(byte[] key) {
+        Integer partition = partitionsByHash.get(hash(key));
+        return partition == null ? OptionalInt.empty() : OptionalInt.of(partition);
+    }
+
+    private static long hash(byte[] key) {
+        return Hashing.farmHashFingerprint64().hashBytes(key).asLong();
     }
 
     /** Starts another pass, or returns false if all keys are checked. */

@@ -9,13 +9,14 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops {@code produce} before its first copy into a compacted topic, unless each key of the input comes from one partition. A pipe can be
- * read only once and may never end, so it is refused.
+ * Stops {@code produce} before its first copy into a compacted topic, if an old value of a key could replace the latest one. A pipe can be
+ * read only once and may never end, so it is refused wherever a file would be checked.
  */
 final class CopiedKeys {
     private final ClientOptions client;
@@ -24,9 +25,11 @@ final class CopiedKeys {
     /** Null for a pipe. */
     private final @Nullable DumpFile file;
 
+    private final boolean keepsPartitions;
     private boolean isChecked;
 
-    CopiedKeys(ClientOptions client, String topic, @Nullable DumpFile file) {
+    CopiedKeys(ClientOptions client, String topic, @Nullable DumpFile file, boolean keepsPartitions) {
+        this.keepsPartitions = keepsPartitions;
         this.file = file;
         this.client = client;
         this.topic = topic;
@@ -50,23 +53,33 @@ final class CopiedKeys {
         }
     }
 
-    /** Call it before each copy that is placed by its key. */
+    /** Call it before each copy that has a key and a partition. */
     void check(Producer<?, ?> producer) {
         if (isChecked) {
             return;
         }
         // This may create the topic, which the other brokers learn a moment later.
-        producer.partitionsFor(topic);
-        Optional<String> need = RequestRetries.call(() -> needForOrder(client, List.of(topic)));
-        if (need.isPresent()) {
-            if (file == null) {
-                throw CliException.usage(
-                        "A pipe cannot be checked for a key that comes from two partitions. " + need.get()
-                                + " Save the input in a file, and name it with --file. If the topic is empty and has as many"
-                                + " partitions as the source, you can add --keep-partitions instead.");
+        List<PartitionInfo> partitions = producer.partitionsFor(topic);
+        RequestRetries.call(() -> needForOrder(client, List.of(topic))).ifPresent(need -> {
+            if (keepsPartitions) {
+                KeptPartitions.of(client, partitions, need)
+                        .ifPresent(kept -> requireFile(need).check(kept));
+            } else {
+                requireFile(need).refuseSplitKeys(need);
             }
-            file.refuseSplitKeys(need.get());
-        }
+        });
         isChecked = true;
+    }
+
+    private DumpFile requireFile(String needForOrder) {
+        if (file == null) {
+            throw CliException.usage(
+                    "A pipe cannot be checked for a key that is in two partitions. " + needForOrder
+                            + " Save the input in a file, and name it with --file."
+                            + (keepsPartitions
+                                    ? ""
+                                    : " If the topic is empty and has as many partitions as the source, you can add --keep-partitions instead."));
+        }
+        return file;
     }
 }

@@ -9,21 +9,21 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
  * Reads the keys in a file of {@code consume --json} before {@code produce} sends the first of them.
  *
- * @param file a regular file, which can be read several times
+ * @param file reads a regular file from its start at each call
  */
-record DumpFile(Path file, InputOptions options, Function<InputStream, InputOptions.Source> sources) {
+record DumpFile(Supplier<ProduceInput> file, InputOptions options, Function<InputStream, InputOptions.Source> sources) {
     private static final int SAMPLED_MAX = KeySample.PARTITIONS_MAX * KeySample.RECORDS_PER_PARTITION;
 
     /** @param needForOrder see {@link SplitKeys#needForOrder} */
@@ -44,6 +44,12 @@ record DumpFile(Path file, InputOptions options, Function<InputStream, InputOpti
         } while (keys.nextPass());
     }
 
+    void check(KeptPartitions kept) {
+        do {
+            forEachKey(kept::add);
+        } while (kept.nextPass());
+    }
+
     /** Returns the first keys of the originals. Their highest partition stands for the size of their topic. */
     KeySample sample() {
         Set<KeySample.Key> sampled = new HashSet<>();
@@ -58,7 +64,7 @@ record DumpFile(Path file, InputOptions options, Function<InputStream, InputOpti
     }
 
     private void forEachKey(ObjIntConsumer<byte[]> action) {
-        try (var input = ProduceInput.open(file);
+        try (var input = file.get();
                 InputStream bytes = options.unpacked(input)) {
             InputOptions.Source source = sources.apply(bytes);
             for (byte[] item = source.reader().next();

@@ -11,19 +11,43 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ObjIntConsumer;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 
-/** Reads the {@link KeySample} of a topic with a consumer. */
+/** Reads the keys of a topic with a consumer: its {@link KeySample}, or all. */
 final class LatestKeys {
     private LatestKeys() {}
 
     static KeySample read(ClientOptions client, List<PartitionInfo> partitions) {
+        List<PartitionInfo> online = partitions.stream()
+                .filter(partition ->
+                        partition.leader() != null && !partition.leader().isEmpty())
+                .toList();
+        Set<KeySample.Key> keys = new HashSet<>();
+        read(
+                client,
+                online,
+                KeySample.PARTITIONS_MAX,
+                KeySample.RECORDS_PER_PARTITION,
+                (key, partition) -> KeySample.Key.find(partition, key).ifPresent(keys::add));
+        return new KeySample(partitions.size(), keys);
+    }
+
+    /** Passes on the key of each record, with its partition. */
+    static void readAll(ClientOptions client, List<PartitionInfo> partitions, ObjIntConsumer<byte[]> action) {
+        read(client, partitions, partitions.size(), Long.MAX_VALUE, action);
+    }
+
+    private static void read(
+            ClientOptions client,
+            List<PartitionInfo> partitions,
+            int partitionsMax,
+            long recordsPerPartition,
+            ObjIntConsumer<byte[]> action) {
         Map<String, Object> config = ConsumeCommand.consumerConfig(client, null);
         var search = new TimeSearch(config, client.timeoutMs()).withUncommitted();
         List<TopicPartition> sampled = partitions.stream()
-                .filter(partition ->
-                        partition.leader() != null && !partition.leader().isEmpty())
                 .map(partition -> new TopicPartition(partition.topic(), partition.partition()))
                 .toList();
         Map<TopicPartition, Long> starts = new HashMap<>();
@@ -32,12 +56,11 @@ final class LatestKeys {
             ends = consumer.endOffsets(sampled);
             consumer.beginningOffsets(sampled).forEach((id, start) -> {
                 long end = ends.getOrDefault(id, start);
-                if (start < end && starts.size() < KeySample.PARTITIONS_MAX) {
-                    starts.put(id, Math.max(start, end - KeySample.RECORDS_PER_PARTITION));
+                if (start < end && starts.size() < partitionsMax) {
+                    starts.put(id, Math.max(start, end - recordsPerPartition));
                 }
             });
         }
-        Set<KeySample.Key> keys = new HashSet<>();
         try (RecordSource.Cursor latest = new FetchedRanges(
                         starts,
                         ends,
@@ -47,9 +70,10 @@ final class LatestKeys {
                         () -> {})
                 .open()) {
             for (var next = latest.next(); next != null; next = latest.next()) {
-                KeySample.Key.find(next.partition(), next.key()).ifPresent(keys::add);
+                if (next.key() != null) {
+                    action.accept(next.key(), next.partition());
+                }
             }
         }
-        return new KeySample(partitions.size(), keys);
     }
 }

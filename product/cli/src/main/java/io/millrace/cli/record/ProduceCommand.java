@@ -12,7 +12,6 @@ import io.millrace.cli.registry.RecordEncoding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -133,10 +132,9 @@ public final class ProduceCommand extends CliCommand {
                 key,
                 headers.stream().map(ProduceCommand::parseHeader).toList());
         RecordEncoding encoding = schemas.encoding(client);
-        Optional<DumpFile> dump = Optional.ofNullable(file)
-                .filter(Files::isRegularFile)
-                .map(path -> new DumpFile(
-                        path, inputOptions, bytes -> inputOptions.open(bytes, defaults, encoding, MAX_RECORD_BYTES)));
+        Optional<DumpFile> dump = ProduceInput.repeated(file)
+                .map(again -> new DumpFile(
+                        again, inputOptions, bytes -> inputOptions.open(bytes, defaults, encoding, MAX_RECORD_BYTES)));
         var run = new ProduceRun(topic, preparation(dump), json, out(), err());
         try (var input = ProduceInput.open(file);
                 InputStream bytes = inputOptions.unpacked(input);
@@ -173,7 +171,7 @@ public final class ProduceCommand extends CliCommand {
     private RecordPreparation preparation(Optional<DumpFile> dump) {
         var timestamps = new OldTimestamps(client, topic, inputOptions.timeField != null);
         boolean hasPartitioner = placement.partitioner != null;
-        var copiedKeys = new CopiedKeys(client, topic, dump.orElse(null));
+        var copiedKeys = new CopiedKeys(client, topic, dump.orElse(null), placement.keepsPartitions);
         placement.copyFrom(() -> dump.map(DumpFile::sample));
         var warned = new AtomicBoolean();
         var hasDeleted = new AtomicBoolean();
@@ -184,12 +182,13 @@ public final class ProduceCommand extends CliCommand {
                 hasDeleted.set(true);
             }
             timestamps.check(parsed.timestamp(), producer);
-            // The topic may have another number of partitions than that of the original.
-            boolean moves = isCopy && parsed.key() != null && !placement.keepsPartitions;
-            if (moves && parsed.partition() != null) {
+            boolean isKeyedCopy = isCopy && parsed.key() != null;
+            if (isKeyedCopy && parsed.partition() != null) {
                 copiedKeys.check(producer);
             }
-            ProducerRecord<byte[], byte[]> next = moves ? withoutOriginalPartition(parsed) : parsed;
+            // The topic may have another number of partitions than that of the original.
+            ProducerRecord<byte[], byte[]> next =
+                    isKeyedCopy && !placement.keepsPartitions ? withoutOriginalPartition(parsed) : parsed;
             if (hasPartitioner && next.key() != null && next.partition() != null && !warned.getAndSet(true)) {
                 err().println(
                                 "millrace: --partitioner has no effect on records that name their partition. To place them by key, remove"

@@ -3,12 +3,17 @@ package io.millrace.cli.record;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.system.Amounts;
+import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The file or stdin that {@code produce} reads. Counts the bytes, to show progress. */
@@ -29,7 +34,7 @@ final class ProduceInput extends InputStream {
 
     /** @param file null or "-" for stdin */
     static ProduceInput open(@Nullable Path file) {
-        if (file == null || file.toString().equals("-")) {
+        if (file == null || isStdin(file)) {
             return new ProduceInput(System.in, 0, false);
         }
         try {
@@ -40,6 +45,62 @@ final class ProduceInput extends InputStream {
                     Files.exists(file) ? ExitCode.USAGE : ExitCode.NOT_FOUND,
                     "--file: cannot read " + e.getMessage() + ". Name a file with the records.",
                     e);
+        }
+    }
+
+    /**
+     * Returns a way to read the same bytes as {@link #open} does, unless they come from a pipe or a terminal. Call it before stdin is read.
+     *
+     * @param file null or "-" for stdin
+     */
+    static Optional<Supplier<ProduceInput>> repeated(@Nullable Path file) throws IOException {
+        if (file != null && !isStdin(file)) {
+            return Files.isRegularFile(file) ? Optional.of(() -> open(file)) : Optional.empty();
+        }
+        return Files.isRegularFile(Path.of("/dev/stdin"))
+                ? Optional.of(repeated(new FileInputStream(FileDescriptor.in).getChannel()))
+                : Optional.empty();
+    }
+
+    /**
+     * Reads from the present position of the channel, and leaves that position to its other reader. Opening /dev/stdin again would start at
+     * the first byte on Linux, and share the position on macOS.
+     */
+    static Supplier<ProduceInput> repeated(FileChannel channel) throws IOException {
+        long start = channel.position();
+        return () -> new ProduceInput(new ChannelStream(channel, start), 0, false);
+    }
+
+    private static boolean isStdin(Path file) {
+        return file.toString().equals("-");
+    }
+
+    private static final class ChannelStream extends InputStream {
+        private final FileChannel channel;
+        private long position;
+
+        ChannelStream(FileChannel channel, long position) {
+            this.channel = channel;
+            this.position = position;
+        }
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        }
+
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+            int count = channel.read(ByteBuffer.wrap(bytes, offset, length), position);
+            position += Math.max(0, count);
+            return count;
+        }
+
+        /** The reader of gzip asks this to find out whether another member follows. */
+        @Override
+        public int available() throws IOException {
+            return Math.clamp(channel.size() - position, 0, Integer.MAX_VALUE);
         }
     }
 

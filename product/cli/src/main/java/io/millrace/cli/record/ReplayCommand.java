@@ -192,14 +192,11 @@ public final class ReplayCommand extends ResultCommand {
             Map<String, Object> config,
             ConsumeCommand.Selection selection,
             RecordDestination destination) {
-        int partitionCount = consumer.partitionsFor(topic).size();
-        Optional<String> needForOrder = partitionCount < 2 || partitions.size() == 1 || placement.keepsPartitions
-                ? Optional.empty()
-                : CopiedKeys.needForOrder(client, List.of(target, topic));
-        if (needForOrder.isEmpty()) {
+        Optional<KeyCheck> needed = keyCheck(consumer);
+        if (needed.isEmpty()) {
             return new ConsumeLoop(consumer, config, selection, destination, client).run();
         }
-        var check = new ReplayKeyCheck(partitionCount, needForOrder.get());
+        KeyCheck check = needed.get();
         var loop = new ConsumeLoop(consumer, config, selection, check, client);
         while (loop.run()) {
             if (!check.nextPass()) {
@@ -208,6 +205,20 @@ public final class ReplayCommand extends ResultCommand {
             loop = loop.again(check);
         }
         return false;
+    }
+
+    private Optional<KeyCheck> keyCheck(KafkaConsumer<byte[], byte[]> consumer) {
+        if (placement.keepsPartitions) {
+            return target.equals(topic)
+                    ? Optional.empty()
+                    : CopiedKeys.needForOrder(client, List.of(target))
+                            .flatMap(need -> KeptPartitions.of(client, consumer.partitionsFor(target), need));
+        }
+        int partitionCount = consumer.partitionsFor(topic).size();
+        return partitionCount < 2 || partitions.size() == 1
+                ? Optional.empty()
+                : CopiedKeys.needForOrder(client, List.of(target, topic))
+                        .map(need -> new ReplayKeyCheck(partitionCount, need));
     }
 
     private void report(ReplayRun run, boolean complete) {

@@ -9,7 +9,7 @@ import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** Reads the records of a replay before any is sent, and refuses a key that is in two partitions. */
-final class ReplayKeyCheck implements RecordDestination {
+final class ReplayKeyCheck implements KeyCheck {
     private final SplitKeys keys = new SplitKeys();
     private final Set<KeyPartitioner> fitting = EnumSet.allOf(KeyPartitioner.class);
     private final int partitionCount;
@@ -37,18 +37,9 @@ final class ReplayKeyCheck implements RecordDestination {
         }
     }
 
-    /** Returns true if the records have to be read again. If one partitioner explains all keys, none is in two partitions. */
-    boolean nextPass() {
+    /** If one partitioner explains all keys, none is in two partitions. */
+    @Override
+    public boolean nextPass() {
         return fitting.isEmpty() && keys.nextPass();
-    }
-
-    @Override
-    public boolean flush() {
-        return true;
-    }
-
-    @Override
-    public boolean allowsCommits() {
-        return false;
     }
 }

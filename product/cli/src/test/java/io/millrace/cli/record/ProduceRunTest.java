@@ -8,6 +8,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.kafka.clients.producer.MockProducer;
@@ -72,6 +73,20 @@ class ProduceRunTest {
             assertThat(input.progress()).doesNotContain("left");
             assertThat(input.readNBytes(1_000)).hasSize(1_000);
             assertThat(input.progress()).contains(", 25 % of 4").endsWith(" left");
+        }
+    }
+
+    @Test
+    void readsARedirectedFileAgainWithoutMovingItsPosition(@TempDir Path directory) throws IOException {
+        try (var stdin = FileChannel.open(Files.writeString(directory.resolve("records"), "title\nab"))) {
+            var again = ProduceInput.repeated(stdin.position(6));
+            for (int pass = 1; pass <= 2; pass++) {
+                try (var input = again.get()) {
+                    assertThat(input.readAllBytes()).containsExactly('a', 'b');
+                }
+                assertThat(stdin.position()).isEqualTo(5 + pass);
+                stdin.position(7);
+            }
         }
     }
 }

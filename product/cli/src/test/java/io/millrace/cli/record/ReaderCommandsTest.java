@@ -246,9 +246,40 @@ class ReaderCommandsTest {
         assertThat(pipe(dump, ExitCode.USAGE, "produce merged --format json" + JAVA))
                 .contains("0 records", "merged is compacted", "--file");
         assertThat(lines("consume merged --key k --until-end")).containsExactly("old", "new");
-        pipe(dump, ExitCode.DONE, "produce merged --format json --keep-partitions");
+        cluster.run("topic create mirror --partitions 3 --config cleanup.policy=compact");
+        pipe(dump, ExitCode.DONE, "produce mirror --format json --keep-partitions");
         pipe("{\"key\":\"new\",\"value\":1}", ExitCode.DONE, "produce merged --format json");
         pipe(dump, ExitCode.DONE, "produce events --format json" + JAVA);
+    }
+
+    @Test
+    void keptPartitionsSplitNoKeyOfACompactedTopic() throws IOException {
+        cluster.run("topic create crc murmur twin by-hand --partitions 3 --config cleanup.policy=compact");
+        Path keys = file(IntStream.range(0, 24).mapToObj(i -> "k" + i + ":v\n").collect(Collectors.joining()));
+        cluster.run("produce crc --key-separator : --partitioner crc32 --file " + keys);
+        cluster.run("produce murmur --key-separator : --file " + keys);
+        cluster.run("produce by-hand --key-separator : --partition 1 --file " + keys);
+        String dump = cluster.run("consume crc --until-end --json");
+        String load = " --format json --keep-partitions --file " + file(dump);
+
+        for (String target : List.of("murmur", "by-hand")) {
+            for (String copy : List.of("produce " + target + load, "replay crc --keep-partitions --into " + target)) {
+                assertThat(cluster.run(ExitCode.FAILED, copy)).contains("No copy was sent", "Leave out");
+            }
+            assertThat(lines("consume " + target + " --until-end")).hasSize(24);
+        }
+        cluster.run("replay crc --into murmur");
+        assertThat(places("murmur")).hasSize(24);
+
+        cluster.run("produce twin" + load);
+        assertThat(pipe(dump, ExitCode.USAGE, "produce twin --format json --keep-partitions"))
+                .contains("0 records", "--file");
+        cluster.run("produce twin" + load);
+        cluster.run("replay crc --into twin --keep-partitions");
+        assertThat(places("twin")).isEqualTo(places("crc"));
+        cluster.run("produce by-hand --format json --keep-partitions --file "
+                + file(cluster.run("consume by-hand --until-end --json")));
+        assertThat(places("by-hand")).hasSize(24);
     }
 
     private String pipe(String input, int exitCode, String command) {

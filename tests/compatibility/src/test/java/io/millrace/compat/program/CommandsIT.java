@@ -150,6 +150,22 @@ class CommandsIT {
         assertThat(run("config", "get", "log.retention.ms").lines()).containsExactly("-1");
     }
 
+    /** The input of a forked command is a file. */
+    @Test
+    void produceChecksCopiesInARedirectedFile() {
+        var clients = new JavaClients(BROKER.bootstrap());
+        String topic = clients.createTopic("redirected", 2);
+        run("config", "set", "--topic", topic, "cleanup.policy=compact", "--yes");
+        var produce = ForkedCommand.of(commandLine("produce", topic, "--format", "json", "--partitioner", "murmur2"));
+        String copy = "{\"key\":\"k\",\"value\":\"v\",\"partition\":%d,\"offset\":0}\n";
+
+        assertThat(produce.input(copy.formatted(0) + copy.formatted(1)).run().err())
+                .contains("earlier from partition 0");
+        produce.input(copy.formatted(0) + copy.formatted(0)).run().assertSucceeded();
+
+        assertThat(run("consume", topic, "--until-end").lines()).containsExactly("v", "v");
+    }
+
     @Test
     void topicPurgeDeletesOnlyOldRecords() {
         var clients = new JavaClients(BROKER.bootstrap());

@@ -3,6 +3,7 @@ package io.millrace.sql;
 import io.millrace.sql.syntax.SqlText;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -69,7 +70,34 @@ public record ResultColumn(String name, String type) {
     }
 
     private boolean isNested() {
-        return type.endsWith("]") || type.startsWith("STRUCT(") || type.startsWith("MAP(");
+        return isList() || type.startsWith("STRUCT(") || type.startsWith("MAP(");
+    }
+
+    public boolean isList() {
+        return type.endsWith("]");
+    }
+
+    /** The elements of a list, or the values of a MAP. */
+    public Optional<ResultColumn> element() {
+        if (isList()) {
+            return Optional.of(new ResultColumn(name, type.substring(0, type.lastIndexOf('['))));
+        }
+        return type.startsWith("MAP(")
+                ? Optional.of(new ResultColumn(name, arguments(type).getLast()))
+                : Optional.empty();
+    }
+
+    /** The named fields of a STRUCT. Other types have none. */
+    public List<ResultColumn> fields() {
+        if (isList() || !type.startsWith("STRUCT(")) {
+            return List.of();
+        }
+        return arguments(type).stream()
+                .map(FIELD::matcher)
+                .filter(Matcher::matches)
+                .map(field -> new ResultColumn(
+                        field.group(1).replaceAll("^\"|\"\\z", "").replace("\"\"", "\""), field.group(2)))
+                .toList();
     }
 
     private static String readable(String value, String type) {

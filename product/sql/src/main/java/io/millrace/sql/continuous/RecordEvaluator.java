@@ -19,6 +19,7 @@ import io.millrace.sql.edit.UnchangedFields;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.SyntaxNodes;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -87,6 +88,7 @@ final class RecordEvaluator {
     private final Map<String, Select> statementsByTypes = new HashMap<>();
     private final Function<ConsumerRecord<byte[], byte[]>, @Nullable String> wholeValues;
     private final Map<String, Set<String>> fieldTypes = new LinkedHashMap<>();
+    private final Map<String, ResultColumn> byteFields = new LinkedHashMap<>();
     private final FieldSpellings spellings;
     private final MaskedValues masked;
 
@@ -139,6 +141,14 @@ final class RecordEvaluator {
     /** The SQL types that the selected fields have had so far, by name. */
     Map<String, Set<String>> fieldTypes() {
         return fieldTypes;
+    }
+
+    /** Leaves out a field that has also been text, because a function may take an absent field for a BLOB. */
+    Collection<ResultColumn> byteFields() {
+        return byteFields.values().stream()
+                .filter(field ->
+                        !fieldTypes.getOrDefault(field.name(), Set.of()).contains("VARCHAR"))
+                .toList();
     }
 
     /** @param outputs gives the sink for the rows of a record */
@@ -368,6 +378,10 @@ final class RecordEvaluator {
                 && fields.stream().anyMatch(field -> field.name().equals(RecordPlan.BEFORE) && field.isJson());
         cells.add(isRestored ? inFirstRow(RowEncoding.take(fields, RecordPlan.BEFORE)) : "NULL");
         String value = RecordPlan.PREFIX + RowEncoding.VALUE;
+        fields.stream()
+                .flatMap(field -> field.name().equals(value) ? field.fields().stream() : Stream.of(field))
+                .filter(field -> field.type().contains("BLOB") && byteFields.size() < TYPED_FIELDS_MAX)
+                .forEach(field -> byteFields.put(field.name(), field));
         if (fields.stream().anyMatch(field -> field.name().equals(value))) {
             cells.add(RowEncoding.take(fields, value));
         } else {

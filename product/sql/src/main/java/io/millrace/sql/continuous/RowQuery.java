@@ -1,7 +1,9 @@
 package io.millrace.sql.continuous;
 
 import io.millrace.sql.Query;
+import io.millrace.sql.ResultColumn;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -70,6 +72,11 @@ public final class RowQuery {
     /** The SQL types that the selected fields have had so far, by name. A field has several if its type depends on the record. */
     public Map<String, Set<String>> fieldTypes() {
         return evaluator.fieldTypes();
+    }
+
+    /** The selected fields that may be BLOBs or have some, which the rows have in base64. Only the query can make a BLOB. */
+    public Collection<ResultColumn> byteFields() {
+        return evaluator.byteFields();
     }
 
     /** The names of the selected casts, whose types do not depend on the record. */

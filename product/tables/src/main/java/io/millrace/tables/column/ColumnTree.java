@@ -1,7 +1,10 @@
 package io.millrace.tables.column;
 
+import com.google.common.collect.Lists;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +29,9 @@ final class ColumnTree {
     /** By the names of their fields in the records. */
     final Map<String, ColumnTree> fields = new HashMap<>();
 
+    /** The later columns of the same field, for the other types that versions of its schema have given it. */
+    final List<ColumnTree> further = new ArrayList<>();
+
     final Set<String> lowerCaseNames = new HashSet<>();
     private final @Nullable ColumnTree element;
 
@@ -36,7 +42,7 @@ final class ColumnTree {
         this(ROOT, "", schema.asStruct());
     }
 
-    private ColumnTree(int id, String name, Type type) {
+    ColumnTree(int id, String name, Type type) {
         this.id = id;
         this.name = name;
         this.type = type;
@@ -49,7 +55,11 @@ final class ColumnTree {
             for (Types.NestedField field : struct.fields()) {
                 lowerCaseNames.add(field.name().toLowerCase(Locale.ROOT));
                 if (id != ROOT || !RecordColumns.contains(field.name())) {
-                    fields.putIfAbsent(source(field), new ColumnTree(field.fieldId(), field.name(), field.type()));
+                    var column = new ColumnTree(field.fieldId(), field.name(), field.type());
+                    ColumnTree first = fields.putIfAbsent(source(field), column);
+                    if (first != null) {
+                        first.further.add(column);
+                    }
                 }
             }
         }
@@ -58,6 +68,11 @@ final class ColumnTree {
     private static String source(Types.NestedField field) {
         String comment = Objects.requireNonNullElse(field.doc(), "");
         return comment.startsWith(RENAMED) ? comment.substring(RENAMED.length()) : field.name();
+    }
+
+    /** This column, and the further ones of its field. */
+    List<ColumnTree> withFurther() {
+        return Lists.asList(this, further.toArray(ColumnTree[]::new));
     }
 
     /** The elements of a list, or the values of a map. */

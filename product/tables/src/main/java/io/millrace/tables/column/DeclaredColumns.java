@@ -26,8 +26,10 @@ import org.jspecify.annotations.Nullable;
  * Text holds what Iceberg lacks, such as unions and recursion. Structs have the names of the fields, and all ids are 0. Used once.
  */
 public final class DeclaredColumns {
+    static final int DIGITS_MAX = 38;
+    static final Type UNSIGNED_LONG = Types.DecimalType.of(20, 0);
+
     private static final Type TEXT = Types.StringType.get();
-    private static final int DIGITS_MAX = 38;
     private static final int DEPTH_MAX = 12;
 
     /** The records and messages around the one that is being mapped. */
@@ -158,7 +160,7 @@ public final class DeclaredColumns {
         return switch (field.getType()) {
             case BOOL -> Types.BooleanType.get();
             case FLOAT, DOUBLE -> Types.DoubleType.get();
-            case UINT64, FIXED64 -> Types.DecimalType.of(20, 0);
+            case UINT64, FIXED64 -> UNSIGNED_LONG;
             case STRING, ENUM -> TEXT;
             case BYTES -> Types.BinaryType.get();
             case MESSAGE, GROUP -> message(field.getMessageType());

@@ -1,5 +1,6 @@
 package io.millrace.tables.column;
 
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -38,12 +39,14 @@ final class FieldSample {
     private final Room room;
     private final Map<Kind, Long> counts = new EnumMap<>(Kind.class);
     private final Map<String, FieldSample> fields = new LinkedHashMap<>();
+    private final Map<String, FieldSample> retyped = new LinkedHashMap<>();
     private @Nullable FieldSample element;
     private @Nullable Type declared;
     private boolean hasFractions;
     private boolean hasLargeIntegers;
     private boolean exceedsDouble;
     private boolean exceedsLong;
+    private boolean exceedsDecimal;
 
     /** Bounds the memory of all samples of one batch. */
     static final class Room {
@@ -73,6 +76,19 @@ final class FieldSample {
 
     Map<String, FieldSample> fields() {
         return fields;
+    }
+
+    /** Asks for a further column for a field that has one. The first type wins. */
+    void retype(String name, Type type) {
+        retyped.computeIfAbsent(name, _ -> {
+            var sample = new FieldSample(depth + 1, room);
+            sample.declare(type);
+            return sample;
+        });
+    }
+
+    Map<String, FieldSample> retyped() {
+        return retyped;
     }
 
     FieldSample element() {
@@ -116,6 +132,7 @@ final class FieldSample {
             hasLargeIntegers |= whole.abs().compareTo(BigInteger.valueOf(FRACTIONS_BELOW)) >= 0;
             exceedsDouble |= !ColumnValues.isExactAsDouble(number);
             exceedsLong |= whole.bitLength() >= Long.SIZE;
+            exceedsDecimal |= new BigDecimal(whole).precision() > DeclaredColumns.DIGITS_MAX;
         } else {
             hasFractions = true;
         }
@@ -201,8 +218,8 @@ final class FieldSample {
             case BOOLEAN -> Types.BooleanType.get();
             case BYTES -> Types.BinaryType.get();
             case NUMBER -> {
-                if (hasLargeIntegers && !hasFractions && !exceedsLong) {
-                    yield Types.LongType.get();
+                if (hasLargeIntegers && !hasFractions && !exceedsDecimal) {
+                    yield exceedsLong ? Types.DecimalType.of(DeclaredColumns.DIGITS_MAX, 0) : Types.LongType.get();
                 }
                 yield exceedsDouble ? Types.StringType.get() : Types.DoubleType.get();
             }

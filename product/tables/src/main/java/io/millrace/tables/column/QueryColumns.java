@@ -1,13 +1,18 @@
 package io.millrace.tables.column;
 
+import io.millrace.sql.ResultColumn;
 import io.millrace.sql.continuous.CopiedFields;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the types of a query's fields that do not depend on the records, in the form of {@link DeclaredColumns}. Other types are inferred. */
 public final class QueryColumns {
@@ -36,13 +41,66 @@ public final class QueryColumns {
             return DeclaredColumns.named(type.replaceFirst("\\d+", "38"));
         }
         return switch (type) {
-            case "TIMESTAMP WITH TIME ZONE" -> Optional.of(Types.TimestampType.withZone());
-            case "TIMESTAMP" -> Optional.of(Types.TimestampType.withoutZone());
+            case "TIMESTAMP WITH TIME ZONE", "TIMESTAMPTZ_NS" -> Optional.of(Types.TimestampType.withZone());
+            case "TIMESTAMP", "TIMESTAMP_S", "TIMESTAMP_MS", "TIMESTAMP_NS" ->
+                Optional.of(Types.TimestampType.withoutZone());
             case "DATE" -> Optional.of(Types.DateType.get());
-            case "DOUBLE" -> Optional.of(Types.DoubleType.get()); // a sample would take Infinity for text
+            case "DOUBLE", "FLOAT" -> Optional.of(Types.DoubleType.get()); // a sample would take Infinity for text
+            case "UTINYINT", "USMALLINT", "UINTEGER" -> Optional.of(Types.LongType.get()); // no input has these types
+            case "UBIGINT" -> Optional.of(DeclaredColumns.UNSIGNED_LONG);
+            case "HUGEINT", "UHUGEINT" -> Optional.of(Types.DecimalType.of(DeclaredColumns.DIGITS_MAX, 0));
             case "TINYINT", "SMALLINT", "INTEGER", "BIGINT" ->
                 isCast ? Optional.of(Types.LongType.get()) : Optional.empty();
             default -> Optional.empty();
+        };
+    }
+
+    /** Returns a struct with only those of these fields, and of the fields within them, that are BLOBs. Empty if there are none. */
+    public static Optional<Type> ofBytes(Collection<ResultColumn> columns) {
+        List<Types.NestedField> fields = columns.stream()
+                .flatMap(column -> ofBytes(column).map(type -> DeclaredColumns.field(column.name(), type)).stream())
+                .toList();
+        return fields.isEmpty() ? Optional.empty() : Optional.of(Types.StructType.of(fields));
+    }
+
+    private static Optional<Type> ofBytes(ResultColumn column) {
+        if (column.type().equals("BLOB")) {
+            return Optional.of(Types.BinaryType.get());
+        }
+        Optional<Type> element = column.element().flatMap(QueryColumns::ofBytes);
+        return element.<Type>map(type -> column.isList()
+                        ? Types.ListType.ofOptional(0, type)
+                        : Types.MapType.ofOptional(0, 0, Types.StringType.get(), type))
+                .or(() -> ofBytes(column.fields()));
+    }
+
+    /**
+     * Decodes the BLOBs in a row, which its JSON has in base64.
+     *
+     * @param type a result of {@link #ofBytes}
+     */
+    public static @Nullable Object withBytes(@Nullable Type type, @Nullable Object value) {
+        if (type instanceof Types.BinaryType && value instanceof String text) {
+            return Base64.getDecoder().decode(text);
+        }
+        if (type instanceof Types.ListType list && value instanceof List<?> elements) {
+            return elements.stream()
+                    .map(element -> withBytes(list.elementType(), element))
+                    .toList();
+        }
+        if (type != null && value instanceof Map<?, ?> object) {
+            Map<Object, @Nullable Object> decoded = new LinkedHashMap<>();
+            object.forEach((name, inner) -> decoded.put(name, withBytes(member(type, String.valueOf(name)), inner)));
+            return decoded;
+        }
+        return value;
+    }
+
+    private static @Nullable Type member(Type type, String name) {
+        return switch (type) {
+            case Types.MapType map -> map.valueType();
+            case Types.StructType struct -> struct.fieldType(name);
+            default -> null;
         };
     }
 

@@ -4,17 +4,21 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.google.common.base.Ascii;
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.millrace.formats.ByteText;
 import io.millrace.formats.schema.UnpairedSurrogates;
 import io.millrace.tables.TableException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.Writer;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,12 +34,20 @@ import org.jspecify.annotations.Nullable;
 public final class RowEncoder {
     private static final JsonFactory JSON = new JsonFactory();
     private static final int EXCERPT_CHARS = 80;
+    private static final int NO_COLUMN = -1;
     private static final long TIME_MS_MAX =
             Instant.parse("9999-12-31T00:00:00Z").toEpochMilli();
 
     private final VerbatimCheck verbatim = new VerbatimCheck();
     private final Map<Integer, FieldSample> samples = new HashMap<>();
     private final Map<String, Type> chosen = new HashMap<>();
+    private final Set<Integer> chosenIds = new HashSet<>();
+    private final Set<Type> declared = new LinkedHashSet<>();
+
+    /** The declared types that no column of their field has, by the id of its first column. */
+    private final SetMultimap<Integer, Type> otherTypes = LinkedHashMultimap.create();
+
+    private final List<String> notes = new ArrayList<>();
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
 
     /** The steps to the value that is being written, and the fields of its record that have no column. */
@@ -52,7 +64,13 @@ public final class RowEncoder {
     private boolean wantsValueColumn;
     private boolean roundsFractions = true;
 
-    private record Unknown(int struct, String name, String path, Object value) {}
+    /** @param type the declared one, if the field has columns but none of them holds the value */
+    private record Unknown(
+            int struct,
+            String name,
+            String path,
+            Object value,
+            @Nullable Type type) {}
 
     /** @param lastId the highest id that a column of the table has ever had */
     public RowEncoder(Schema schema, int lastId) {
@@ -63,6 +81,11 @@ public final class RowEncoder {
 
     public Schema schema() {
         return schema;
+    }
+
+    /** Sentences about the fields that have got a further column. */
+    public List<String> notes() {
+        return notes;
     }
 
     /** Makes a fraction a misfit if its {@code double} column would round it. The JSON of a query can hold exact decimals. */
@@ -97,8 +120,13 @@ public final class RowEncoder {
             return encoded;
         }
         sampledObjects++;
-        unknown.forEach(
-                field -> sample(field.struct()).field(field.name()).ifPresent(sample -> sample.add(field.value())));
+        for (Unknown field : unknown) {
+            if (field.type() == null) {
+                sample(field.struct()).field(field.name()).ifPresent(sample -> sample.add(field.value()));
+            } else {
+                sample(field.struct()).retype(field.name(), field.type());
+            }
+        }
         return null;
     }
 
@@ -176,13 +204,54 @@ public final class RowEncoder {
                 ColumnTree column = struct.fields.get(name);
                 path.add(name);
                 if (column == null) {
-                    unknown.add(new Unknown(struct.id, name, pathText(), value));
+                    unknown.add(new Unknown(struct.id, name, pathText(), value, null));
+                } else if (column.further.isEmpty() && !otherTypes.containsKey(column.id)) {
+                    writeField(column, value, out);
                 } else {
-                    out.writeFieldName(column.name);
-                    writeValue(column, value, out);
+                    writeRetyped(struct, name, column, value, out);
                 }
                 path.removeLast();
             }
+        }
+    }
+
+    private void writeField(ColumnTree column, Object value, JsonGenerator out) throws IOException, MisfitException {
+        out.writeFieldName(column.name);
+        writeValue(column, value, out);
+    }
+
+    /**
+     * Writes the value of a field with several types into the first of its columns that holds it. Iceberg cannot change a long to a double, so a
+     * value that only fits a declared type asks for a further column.
+     */
+    private void writeRetyped(ColumnTree struct, String name, ColumnTree first, Object value, JsonGenerator out)
+            throws IOException, MisfitException {
+        for (ColumnTree column : first.withFurther()) {
+            if (holds(column, value)) {
+                writeField(column, value, out);
+                return;
+            }
+        }
+        for (Type type : chosenIds.contains(first.id) ? Set.<Type>of() : otherTypes.get(first.id)) {
+            if (holds(new ColumnTree(NO_COLUMN, name, type), value)) {
+                unknown.add(new Unknown(struct.id, name, pathText(), value, type));
+                return;
+            }
+        }
+        writeField(first, value, out); // fails with the reason
+    }
+
+    private boolean holds(ColumnTree column, Object value) throws IOException {
+        int steps = path.size();
+        int fields = unknown.size();
+        try (JsonGenerator nowhere = JSON.createGenerator(Writer.nullWriter())) {
+            writeValue(column, value, nowhere);
+            return true;
+        } catch (MisfitException otherType) {
+            return false;
+        } finally {
+            path.subList(steps, path.size()).clear();
+            unknown.subList(fields, unknown.size()).clear();
         }
     }
 
@@ -293,23 +362,36 @@ public final class RowEncoder {
      */
     public void declare(Type type) {
         wantsValueColumn |= !type.isStructType() && !type.isMapType();
+        declared.add(type);
         declare(row, type);
     }
 
-    private void declare(ColumnTree column, Type type) {
-        if (column.type.isStructType() && type instanceof Types.StructType struct) {
-            for (Types.NestedField field : struct.fields()) {
-                ColumnTree known = column.fields.get(field.name());
-                if (known == null) {
-                    sample(column.id).field(field.name()).ifPresent(sample -> sample.declare(field.type()));
-                } else {
-                    declare(known, field.type());
-                }
+    /** Returns true if the column has this type. The fields of a struct do not count, because each can get columns of its own. */
+    private boolean declare(ColumnTree column, Type type) {
+        return switch (type) {
+            case Types.StructType struct
+            when column.type.isStructType() -> {
+                struct.fields().forEach(field -> declareField(column, field));
+                yield true;
             }
-        } else if (column.type.isListType() && type instanceof Types.ListType list) {
-            declare(column.element(), list.elementType());
-        } else if (column.type.isMapType() && type instanceof Types.MapType map) {
-            declare(column.element(), map.valueType());
+            case Types.ListType list when column.type.isListType() -> declare(column.element(), list.elementType());
+            case Types.MapType map when column.type.isMapType() -> declare(column.element(), map.valueType());
+            default -> column.type.equals(type);
+        };
+    }
+
+    private void declareField(ColumnTree struct, Types.NestedField field) {
+        ColumnTree first = struct.fields.get(field.name());
+        if (first == null) {
+            sample(struct.id).field(field.name()).ifPresent(sample -> sample.declare(field.type()));
+            return;
+        }
+        boolean hasType = false;
+        for (ColumnTree column : first.withFurther()) {
+            hasType |= declare(column, field.type());
+        }
+        if (!hasType) {
+            otherTypes.put(first.id, field.type());
         }
     }
 
@@ -342,6 +424,8 @@ public final class RowEncoder {
                 throw TableException.invalid(
                         "The column " + inner.name + " has the type " + inner.type
                                 + ", and a column keeps its type. Leave out its --column, or create a table with another name.");
+            } else if (field.equals(name)) {
+                chosenIds.add(inner.id);
             }
         });
         FieldSample sample = samples.get(column.id);
@@ -350,13 +434,16 @@ public final class RowEncoder {
         }
     }
 
-    /** Adds the columns for the sample, and starts a new one. Lines that were written before stay valid. */
-    public void grow() {
+    /** Adds the columns for the sample, and starts a new one. Lines that were written before stay valid. Returns true if it has added any. */
+    public boolean grow() {
+        int lastIdBefore = lastId;
         chosen.forEach((field, type) -> choose(row, field, type));
         boolean addsValueColumn =
                 !hasValueColumn() && (wantsValueColumn || (row.fields.isEmpty() && sampledOthers > sampledObjects));
         if (addsValueColumn || !samples.isEmpty()) {
-            schema = new ColumnPlanner(schema, lastId, samples).plan(addsValueColumn);
+            var planner = new ColumnPlanner(schema, lastId, samples);
+            schema = planner.plan(addsValueColumn);
+            notes.addAll(planner.notes());
             lastId = Math.max(lastId, schema.highestFieldId());
             row = new ColumnTree(schema);
         }
@@ -364,5 +451,12 @@ public final class RowEncoder {
         room = new FieldSample.Room();
         sampledObjects = 0;
         sampledOthers = 0;
+        if (lastId == lastIdBefore) {
+            return false;
+        }
+        otherTypes.clear();
+        declared.forEach(type -> declare(row, type));
+        chosen.forEach((field, type) -> choose(row, field, type));
+        return true;
     }
 }

@@ -42,6 +42,7 @@ final class RowBatch implements AutoCloseable {
     private final Map<Integer, TableProgress.Mark> marks;
     private final List<ConsumerRecord<byte[], byte[]>> chunk = new ArrayList<>();
     private final List<DeadLetter> letters = new ArrayList<>();
+    private Optional<Type> byteFields = Optional.empty();
     private long chunkBytes;
     private boolean hasAdvanced;
 
@@ -106,20 +107,34 @@ final class RowBatch implements AutoCloseable {
         return marks;
     }
 
+    /** Sentences for the user about changes of the columns. */
+    List<String> notes() {
+        return encoder.notes();
+    }
+
     private void convert() {
-        List<List<? extends ConsumerRecord<byte[], byte[]>>> sampled = new ArrayList<>();
-        for (var rows : rowsByRecord()) {
-            if (!write(rows, true)) {
-                sampled.add(rows);
-            }
-        }
-        encoder.grow();
-        sampled.forEach(rows -> write(rows, false));
+        List<List<? extends ConsumerRecord<byte[], byte[]>>> waiting = rowsByRecord();
+        do { // a field may first get its column, and then a further one for another version of its schema
+            waiting = writeOrSample(waiting);
+        } while (encoder.grow());
+        waiting.forEach(rows -> write(rows, false));
         requireDecodable();
         letters.forEach(conversion.deadLetters());
         letters.clear();
         chunk.clear();
         chunkBytes = 0;
+    }
+
+    /** Returns the rows that wait for their columns, by record. */
+    private List<List<? extends ConsumerRecord<byte[], byte[]>>> writeOrSample(
+            List<List<? extends ConsumerRecord<byte[], byte[]>>> records) {
+        List<List<? extends ConsumerRecord<byte[], byte[]>>> sampled = new ArrayList<>();
+        for (var rows : records) {
+            if (!write(rows, true)) {
+                sampled.add(rows);
+            }
+        }
+        return sampled;
     }
 
     /** With the wrong registry or decoder, a new table would turn its whole topic into dead letters. */
@@ -147,6 +162,8 @@ final class RowBatch implements AutoCloseable {
         Map<ConsumerRecord<byte[], byte[]>, List<RowQuery.Output>> bySource = query.run(chunk, letters::add).stream()
                 .collect(Collectors.groupingBy(RowQuery.Output::source, LinkedHashMap::new, Collectors.toList()));
         encoder.declare(QueryColumns.ofSql(query.fieldTypes(), query.castFields()));
+        byteFields = QueryColumns.ofBytes(query.byteFields());
+        byteFields.ifPresent(encoder::declare);
         CopiedFields copied = query.copiedFields();
         if (!copied.equals(CopiedFields.NONE)) {
             Consumer<Type> declaresCopies =
@@ -190,6 +207,9 @@ final class RowBatch implements AutoCloseable {
             return copy;
         }
         Object value = values.value(row, encoder::declare);
+        if (byteFields.isPresent()) {
+            value = QueryColumns.withBytes(byteFields.get(), value);
+        }
         return maySample ? encoder.encodeOrSample(row, key, value) : encoder.encode(row, key, value);
     }
 

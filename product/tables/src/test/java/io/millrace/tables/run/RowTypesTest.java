@@ -78,6 +78,7 @@ class RowTypesTest {
         writer.append("{'n':-9223372036854775808}", "{'n':9223372036854775808}");
         assertThat(select("id")).startsWith("9007199254740993", "1", "2.0");
         assertThat(select("big")).startsWith("123456789012345678901");
+        assertThat(type("big")).isEqualTo("decimal(38, 0)");
         assertThat(select("mixed")).startsWith("200", "-", "{\"a\":[1.10]}");
         assertThat(select("n")).endsWith("1234567890123456789", "-9223372036854775808");
         assertThat(reasons()).singleElement().asString().contains("type long");

@@ -55,6 +55,24 @@ public final class TableCommits {
         return found;
     }
 
+    /**
+     * Returns the loss of the table if this process has lost it, and otherwise the failure. A new writer deletes the files of old snapshots, so
+     * a writer that was suspended can fail at a missing file before it tries to commit.
+     */
+    public RuntimeException causeOf(RuntimeException failure) {
+        if (hasClaimed && !(failure instanceof TableException)) {
+            try {
+                var _ = load();
+            } catch (TableException lost) {
+                lost.addSuppressed(failure);
+                return lost;
+            } catch (RuntimeException unknown) {
+                failure.addSuppressed(unknown);
+            }
+        }
+        return failure;
+    }
+
     public boolean exists() {
         return current != null;
     }

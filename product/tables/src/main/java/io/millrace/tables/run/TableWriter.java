@@ -120,7 +120,8 @@ public final class TableWriter {
                 if (follow(letters, isOnce, acceptsLoss && !commits.hasClaimed())) {
                     return true;
                 }
-            } catch (RuntimeException e) {
+            } catch (RuntimeException failure) {
+                RuntimeException e = commits.causeOf(failure);
                 failures++;
                 boolean retries = isTemporary(e) && (failures < FAILURES_MAX || (commits.hasClaimed() && !isOnce));
                 if (!retries || failures >= FAILURES_MAX) {
@@ -242,6 +243,7 @@ public final class TableWriter {
                 if (batch.hasAdvanced()) {
                     batch.commit(letters::flush);
                     marks.putAll(batch.marks());
+                    batch.notes().forEach(tools.user());
                 } else {
                     commits.refresh();
                 }

@@ -2,10 +2,12 @@ package io.millrace.tables.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchRuntimeException;
 
 import io.millrace.sql.Engine;
 import io.millrace.tables.TableException;
 import io.millrace.tables.commit.TableProgress;
+import io.millrace.tables.maintenance.TableMaintenance;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
@@ -186,6 +188,25 @@ class CommitFaultsTest {
         assertThatThrownBy(() -> stale.maintenance(-1, 0).sweep()).isInstanceOf(RuntimeException.class);
         assertThat(table.fileNames()).containsAll(files);
         assertThat(table.select("a", "kafka_offset")).containsExactly("0", "1", "2", "3");
+    }
+
+    @Test
+    void resumedWriterNamesItsSuccessorInsteadOfTheFilesThatAreGone() {
+        var table = new TestTable(ENGINE, directory);
+        TestTable.Writer stale = table.new Writer("a").start();
+        stale.append(records(0, 1));
+        stale.append(records(1, 1));
+        var outage = new UncheckedIOException(new IOException("disk full"));
+        assertThat(stale.commits.causeOf(outage)).isSameAs(outage);
+
+        TestTable.Writer next = table.new Writer("a").start();
+        next.append(records(2, 2));
+        next.maintenance(-1, 0).tidy(Long.MAX_VALUE);
+        next.maintenance(-1, 0).sweep();
+        TableMaintenance merge = stale.maintenance(-1, 0);
+        RuntimeException failure = catchRuntimeException(() -> merge.tidy(0));
+        assertThat(failure).isNotInstanceOf(TableException.class).hasMessageContaining(directory.toString());
+        assertThat(stale.commits.causeOf(failure)).hasMessageContaining("Another process writes the table");
     }
 
     @Test

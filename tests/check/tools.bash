@@ -54,6 +54,9 @@ missing_packages() {
   command -v prometheus-alertmanager >/dev/null || echo prometheus-alertmanager
   [ -x /usr/sbin/nginx ] || echo nginx-light
   has_postgres || echo postgresql
+  for each in botocore oauthlib; do
+    [ "$1" != release ] || has_python $each || echo "python3-$each"
+  done
   [ "$1" != release ] || command -v firefox-esr >/dev/null || echo firefox-esr
   if can_test_packages; then
     command -v ip >/dev/null || echo iproute2

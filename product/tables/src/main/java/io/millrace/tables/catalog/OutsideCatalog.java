@@ -23,6 +23,7 @@ import org.apache.iceberg.exceptions.NoSuchTableException;
 import org.apache.iceberg.inmemory.InMemoryFileIO;
 import org.apache.iceberg.rest.RESTCatalog;
 import org.apache.iceberg.rest.auth.AuthProperties;
+import org.apache.iceberg.rest.auth.OAuth2Properties;
 import org.jspecify.annotations.Nullable;
 
 /** A table in a catalogue with Iceberg's REST protocol. The cluster's entry follows each commit, for the status and for SQL. */
@@ -52,6 +53,10 @@ public final class OutsideCatalog implements TableCatalog {
         all.put("rest-metrics-reporting-enabled", "false");
         all.putIfAbsent("rest.client.connection-timeout-ms", "10000");
         all.putIfAbsent("rest.client.socket-timeout-ms", "60000");
+        if (all.containsKey(OAuth2Properties.CREDENTIAL)) {
+            // Iceberg would renew its token by an exchange, which an OAuth server need not offer.
+            all.putIfAbsent(OAuth2Properties.TOKEN_EXCHANGE_ENABLED, "false");
+        }
         if ("true".equalsIgnoreCase(all.remove("rest.sigv4-enabled"))
                 || "sigv4".equalsIgnoreCase(all.get(AuthProperties.AUTH_TYPE))) {
             all.put(AuthProperties.AUTH_TYPE, SignedRequests.class.getName());

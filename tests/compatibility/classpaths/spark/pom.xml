@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Apache Spark, for tests/check/scripts/tables-spark. It is no module of the build, because it is large: only that script resolves it. -->
+<!-- Apache Spark, for TableCommandsTest. It is no module of the build, because it is large: only the script prepare resolves it. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">

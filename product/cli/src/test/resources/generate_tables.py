@@ -1,6 +1,7 @@
 """Writes random schemas and their records, and untidy JSON. Takes a directory, a seed, and the number of schemas for each format.
 
-Each topic gets a directory FORMAT_NUMBER, with the files N.jsonl and N.schema for each run of its table. The second run adds a field.
+Each topic gets a directory FORMAT_NUMBER, with the files N.jsonl and N.schema for each run of its table. The second run adds a field,
+and changes the type of another.
 """
 
 import base64
@@ -42,6 +43,11 @@ SCALARS = [
         "google.protobuf.Timestamp",
         {"type": "string", "format": "date-time"},
     ),
+]
+WIDENED = [
+    (whole(-(2**31), 2**31 - 1), "int", "int32", {"type": "integer"}),
+    (lambda: random.choice([3, 12.5, -1e300]), "double", None, {"type": "number"}),
+    (whole(0, 2**64 - 1), None, "uint64", None),
 ]
 FORMATS = ["avro", "protobuf", "json"]
 NAMES = ["id", "Id", "select", "kafka_time", "price", "_file", "a_b", "items", "o", "z9"]
@@ -119,8 +125,11 @@ def main(directory, seed, count):
         for number in range(int(count)):
             topic = Path(directory, f"{form}_{number}")
             root = struct(form, 0, 8)
+            before, after = (("scalar", each) for each in WIDENED if each[1 + FORMATS.index(form)])
+            root[1]["widened"] = before
             for run in range(RUNS):
                 if run == 1:
+                    root[1]["widened"] = after
                     root[1]["added"] = shape(form, 0)
                 write(topic, run, [value(root) for _ in range(RECORDS)])
                 (topic / f"{run}.schema").write_text(schema(form, root))

@@ -57,6 +57,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 class TableCommandsTest {
     private static final JsonMapper JSON = new JsonMapper();
     private static final Path PYTHON = Path.of("../../target/tools/iceberg/bin/python");
+    private static final int SKIPPED = 77;
+    private static final List<String> GENERATED = new ArrayList<>();
 
     @TempDir
     static Path files;
@@ -160,20 +162,51 @@ class TableCommandsTest {
     }
 
     @Test
-    void generatedSchemasAndUntidyJsonGiveTheRowsOfAConsumer(@TempDir Path cases) throws Exception {
-        long seed = Long.getLong("seed", 1);
-        int count = Integer.getInteger("tables.schemas", 1);
-        System.out.println("Seed " + seed);
-        python("generate_tables.py", List.of(cases.toString(), Long.toString(seed), Integer.toString(count)));
-        List<String> arguments = new ArrayList<>(List.of(catalog, "root", "secret", count == 1 ? "10" : "40"));
-        for (int number = 0; number < count; number++) {
-            for (String format : List.of("avro", "protobuf", "json", "untidy")) {
-                Path directory = cases.resolve(format + '_' + number);
-                writeInRuns(directory, format);
-                arguments.add(directory.toString());
+    void generatedSchemasAndUntidyJsonGiveTheRowsOfAConsumer() throws Exception {
+        compareGeneratedTables("pyiceberg");
+    }
+
+    @Test
+    void sparkReadsTheSameRowsAsAConsumer() throws Exception {
+        Path clone = Path.of("../..").toRealPath();
+        Path spark = clone.resolve("tests/compatibility/classpaths/spark");
+        Process prepare = new ProcessBuilder(spark.resolve("prepare").toString())
+                .directory(clone.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = Utils.utf8(prepare.getInputStream().readAllBytes());
+        assumeTrue(prepare.waitFor() != SKIPPED || "1".equals(System.getenv("CHECK_STRICT")), output);
+        assertThat(prepare.exitValue()).as(output).isZero();
+        compareGeneratedTables(spark.resolve("target/command").toString());
+    }
+
+    private static void compareGeneratedTables(String reader) throws Exception {
+        List<String> tables = generatedTables();
+        List<String> arguments =
+                new ArrayList<>(List.of(reader, catalog, "root", "secret", tables.size() == 4 ? "10" : "40"));
+        arguments.addAll(tables);
+        assertThat(python("compare_tables.py", arguments)).hasLineCount(tables.size());
+    }
+
+    /** Returns the directories that have the records of the tables. The first call writes the tables. */
+    private static synchronized List<String> generatedTables() throws Exception {
+        if (GENERATED.isEmpty()) {
+            long seed = Long.getLong("seed", 1);
+            int count = Integer.getInteger("tables.schemas", 1);
+            System.out.println("Seed " + seed);
+            Path cases = Files.createDirectories(files.resolve("cases"));
+            python("generate_tables.py", List.of(cases.toString(), Long.toString(seed), Integer.toString(count)));
+            List<String> written = new ArrayList<>();
+            for (int number = 0; number < count; number++) {
+                for (String format : List.of("avro", "protobuf", "json", "untidy")) {
+                    Path directory = cases.resolve(format + '_' + number);
+                    writeInRuns(directory, format);
+                    written.add(directory.toString());
+                }
             }
+            GENERATED.addAll(written);
         }
-        assertThat(python("compare_tables.py", arguments)).hasLineCount(4 * count);
+        return GENERATED;
     }
 
     /** The second run merges two files, and the third leaves its own, so that filters meet the bounds of both kinds. */
@@ -298,6 +331,115 @@ class TableCommandsTest {
                     .as(name)
                     .contains("BIGINT VARCHAR 1.000000000000000001 DOUBLE nan MAP(VARCHAR, BIGINT)");
         });
+    }
+
+    private static String avro(String... types) {
+        return ("{'type':'record','name':'R','fields':[{'name':'n','type':%s},{'name':'s','type':%s},{'name':'b','type':%s},"
+                        + "{'name':'o','type':{'type':'record','name':'O','fields':[{'name':'l','type':{'type':'array','items':%s}}]}}]}")
+                .formatted((Object[]) types);
+    }
+
+    /** Returns each row as JSON with single quotes, without its NULLs and the columns of the record. */
+    private static List<String> rows(String table) {
+        return root.run(
+                        "sql --json",
+                        "SELECT COLUMNS(lambda c: c NOT LIKE 'kafka%') FROM iceberg." + table
+                                + " ORDER BY kafka_offset")
+                .replaceAll(",\"\\w+\":null", "")
+                .replaceAll("\"\\w+\":null,", "")
+                .replace('"', '\'')
+                .lines()
+                .toList();
+    }
+
+    @Test
+    void followsThePromotionsOfAvro() throws IOException {
+        root.run("topic create promoted");
+        String copy = create("promoted_copy") + " --once";
+        String query = "SELECT value.n FROM promoted";
+        String chosen = create("promoted_chosen") + " --topic promoted --once --column n=long";
+        writeWithSchema(
+                "promoted",
+                "avro",
+                avro("'long'", "'string'", "'bytes'", "'int'"),
+                "{'n':9007199254740993,'s':'a','b':'AP8=','o':{'l':[1]}}");
+        root.run(copy, "--sql", query);
+        root.run("schema register promoted-value " + file(avro("'double'", "'bytes'", "'string'", "'float'")));
+        produce(
+                "promoted --schema promoted-value",
+                "{'n':12.5,'s':'AP8=','b':'abc','o':{'l':[2,0.5]}}",
+                "{'n':3,'s':'YQ==','b':'','o':{'l':[]}}");
+        assertThat(root.run(create("promoted") + " --once"))
+                .contains("new column n_double")
+                .doesNotContain("lacks");
+        assertThat(rows("promoted"))
+                .containsExactly(
+                        "{'n':9007199254740993,'s':'a','b':'AP8=','o':{'l':[1]}}",
+                        "{'s':'base64:AP8=','b':'YWJj','o':{'l_list':[2.0,0.5]},'n_double':12.5}",
+                        "{'n':3,'s':'a','b':'','o':{'l':[]}}");
+        root.run(copy, "--sql", query);
+        assertThat(rows("promoted_copy")).containsExactly("{'n':9007199254740993}", "{'n_double':12.5}", "{'n':3}");
+
+        root.run(create("promoted_late") + " --topic promoted --once");
+        assertThat(root.run(
+                        "sql --json", "SELECT list(n ORDER BY n) AS n, max(n_long) AS id FROM iceberg.promoted_late"))
+                .isEqualTo("{\"n\":[3.0,12.5,null],\"id\":9007199254740993}\n");
+        assertThat(root.run(chosen)).contains("has 2 row(s)", "lacks 1 record(s)");
+    }
+
+    @Test
+    void followsTheCompatibleTypesOfProtobufAndJsonSchema() throws IOException {
+        root.run("topic create wire widened");
+        String message =
+                "syntax = 'proto3'; enum E { X = 0; Y = 1; } message P { %s n = 1; %s on = 2; %s e = 3; %s s = 4; }";
+        writeWithSchema(
+                "wire",
+                "protobuf",
+                message.formatted("int64", "bool", "int32", "string"),
+                "{'n':-1,'on':true,'e':1,'s':'a'}");
+        writeWithSchema(
+                "wire",
+                "protobuf",
+                message.formatted("uint64", "int32", "E", "bytes"),
+                "{'n':18446744073709551615,'on':7,'e':'Y','s':'Yg=='}");
+        assertThat(rows("wire"))
+                .containsExactly(
+                        "{'n':-1,'on':true,'e':1,'s':'a'}",
+                        "{'s':'b','n_decimal':18446744073709551615,'on_long':7,'e_string':'Y'}");
+
+        String object = "{'type':'object','properties':{'n':{'type':%s}}}";
+        writeWithSchema("widened", "json", object.formatted("'integer'"), "{'n':3}");
+        writeWithSchema("widened", "json", object.formatted("'number'"), "{'n':12.5}");
+        produce("widened", "{'n':0.5}", "{'n':'plain JSON, which no schema allows'}");
+        root.run(create("widened") + " --once");
+        writeWithSchema("widened", "json", object.formatted("['number','string']"), "{'n':'-'}", "{'n':4}");
+        assertThat(rows("widened"))
+                .containsExactly("{'n':3}", "{'n_double':12.5}", "{'n_double':0.5}", "{'n_string':'-'}", "{'n':4}");
+        assertThat(status("widened").path("deadLetters").asInt()).isOne();
+    }
+
+    @Test
+    void computedBytesAndUnsignedNumbersKeepTheirTypes() throws IOException {
+        root.run("topic create blobs");
+        produce("blobs", "{'b':'AP8=','r':[18446744073709551615]}", "{'r':[1]}");
+        root.run(
+                create("blobs") + " --once",
+                "--sql",
+                "SELECT from_base64(value.b) AS b, [{'a \"b': from_base64(value.b), t: value.b}] AS l, MAP {'k': from_base64(value.b)} AS m,"
+                        + " value.r[1] AS r, value.r[1]::UBIGINT AS u FROM blobs");
+        assertThat(root.run(
+                        "sql --json",
+                        "SELECT concat_ws(' ', typeof(b), hex(b), hex(l[1].a__b), l[1].t, hex(m['k']), typeof(r), r, typeof(u), u) AS t"
+                                + " FROM iceberg.blobs ORDER BY kafka_offset"))
+                .contains(
+                        "BLOB 00FF 00FF AP8= 00FF DECIMAL(38,0) 18446744073709551615 DECIMAL(20,0) 18446744073709551615",
+                        "BLOB DECIMAL(38,0) 1 DECIMAL(20,0) 1");
+        root.run(
+                create("blobs_edited") + " --once",
+                "--sql",
+                "SELECT struct_update(value, b := from_base64(value.b)) AS value FROM blobs");
+        assertThat(root.run("sql --json", "SELECT hex(max(b)) AS b FROM iceberg.blobs_edited"))
+                .contains("00FF");
     }
 
     @Test
@@ -457,7 +599,8 @@ class TableCommandsTest {
             assertThat(ann.run(ExitCode.FAILED, "table delete sales")).contains("a worker would create it again");
             assertThat(status("sales").path("rows").asLong()).isEqualTo(2);
 
-            String exported = root.run("export").replaceAll("(?s).*\n(tables:\n(  [^\n]*\n)+).*", "$1");
+            String exported =
+                    root.run("export --submitted-only").replaceAll("(?s).*\n(tables:\n(  [^\n]*\n)+).*", "$1");
             assertThat(exported)
                     .startsWith("tables:\n  sales:\n")
                     .contains(
@@ -564,7 +707,9 @@ class TableCommandsTest {
         }
         assertThat(status("shared").toString()).isEqualTo(before).contains("\"owner\":\"User:ann\"");
         bob.run(create("shared.bob") + " --topic shared --once");
-        assertThat(root.run("export")).contains("tables that are not submitted", "shared.bob");
+        assertThat(root.run(ExitCode.FAILED, "export"))
+                .contains("incomplete:", "tables are not submitted", "shared.bob", "export --submitted-only");
+        assertThat(root.run("export --submitted-only")).doesNotContain("incomplete", "shared.bob");
 
         root.run("table create shared --once");
         assertThat(ann.run("table delete shared")).contains("Deleted the table", "The group shared-table stays");

@@ -18,6 +18,7 @@ import io.millrace.metadata.standby.CopyProgress;
 import io.millrace.metadata.standby.CopyRow;
 import io.millrace.metadata.standby.EarlierCompaction;
 import io.millrace.metadata.standby.FailoverCluster;
+import io.millrace.metadata.standby.FileCompaction;
 import io.millrace.metadata.standby.InheritedKeys;
 import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.StandbyLink;
@@ -155,6 +156,10 @@ public final class StateParts {
     /** On a primary. Level 11 has no such part. */
     public static final StatePart<String, EarlierCompaction> EARLIER_COMPACTIONS =
             part(34, "earlier compactions", TOPIC, EarlierCompaction.class, IN_NO_COPY);
+
+    /** Only for the brokers whose files have such values. Level 11 has no such part. */
+    public static final StatePart<Integer, FileCompaction> FILE_COMPACTIONS =
+            part(35, "compaction in file", BROKER, FileCompaction.class, IN_NO_COPY);
 
     /** The catalogue of Iceberg tables, by name. A copy of the cluster finds a table again through its files. */
     public static final StatePart<String, StoredTable> TABLES =

@@ -90,6 +90,7 @@ import io.millrace.server.settings.TopicDefaultsFile;
 import io.millrace.server.settings.TopicSettingsResolver;
 import io.millrace.server.warmup.WarmUp;
 import io.millrace.standby.Standby;
+import io.millrace.standby.records.CompactionChanges;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStore.RetentionHold;
 import io.millrace.system.BlockingPool;
@@ -447,6 +448,11 @@ final class BrokerStartup {
         var announcement = metadata.config().announceMinInSync(metadata.log().image());
         if (announcement.isPresent()) {
             StartupWait.applyUntilConfirmed(metadata.node().metadata(), announcement.get());
+        }
+        var compaction =
+                CompactionChanges.atStart(metadata.config(), metadata.log().image(), System.currentTimeMillis());
+        if (compaction.isPresent()) {
+            commands.apply(compaction.get());
         }
         if (FirstSuperUser.isAnonymous(config.listeners())
                 && AclSettings.of(values).superUsers().isEmpty()) {

@@ -11,7 +11,8 @@ public final class DescribeEarlierCompactionCall {
 
     public record Request(String topic) {}
 
-    public record Result(Optional<EarlierCompaction> earlier) {}
+    /** @param lowestMs the lowest delete.retention.ms with which a broker compacts the topic now. The files of the brokers can differ */
+    public record Result(Optional<EarlierCompaction> earlier, Optional<Long> lowestMs) {}
 
     private DescribeEarlierCompactionCall() {}
 }

@@ -55,6 +55,7 @@ class StateFieldsTest {
                         "32 String (Optional<Long> Map<String (String long)> Optional<(List<Long> long)>)",
                         "33 TopicPartition (long long)",
                         "34 String (long long)",
+                        "35 Integer (Map<String String>)",
                         "40 String (String String String String (String String String boolean String) String String"
                                 + " (long long long long long long) String)");
     }

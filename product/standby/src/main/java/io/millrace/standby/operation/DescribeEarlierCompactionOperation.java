@@ -10,6 +10,7 @@ import io.millrace.broker.operation.Permission;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.StateParts;
 import io.millrace.protocol.operation.OperationType;
+import io.millrace.standby.records.CompactionChanges;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
@@ -34,6 +35,8 @@ public record DescribeEarlierCompactionOperation(MetadataLog metadata) implement
     @Override
     public CompletableFuture<Result> run(OperationContext context, Request request) {
         return CommandResults.latestImage(metadata)
-                .thenApply(image -> new Result(image.state().get(StateParts.EARLIER_COMPACTIONS, request.topic())));
+                .thenApply(image -> new Result(
+                        image.state().get(StateParts.EARLIER_COMPACTIONS, request.topic()),
+                        CompactionChanges.lowestTombstoneMs(image, request.topic())));
     }
 }

@@ -11,12 +11,15 @@ import io.millrace.metadata.command.CommandProcessor;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.standby.EarlierCompaction;
+import io.millrace.metadata.standby.FileCompaction;
 import io.millrace.metadata.state.StateChange;
 import io.millrace.security.acl.ClientAccess;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
@@ -43,31 +46,80 @@ public record CompactionChanges(MetadataLog metadata, EffectiveConfig config, Ex
                         || key.endsWith(TopicConfig.CLEANUP_POLICY_CONFIG));
     }
 
-    /** Returns the command with the entries for its topics. Only a cluster that some standby has copied needs them. */
+    /** Returns the command with the entries for its topics. */
     static MetadataCommand.ChangeConfigs recorded(
             EffectiveConfig config, ClusterImage image, MetadataCommand.ChangeConfigs command, long nowMs) {
-        if (!StandbyMarks.storesRoles(image)
-                || image.state().keys(StateParts.COPY_COUNTS).isEmpty()) {
+        if (!needsEntries(image)) {
             return command;
         }
         ClusterImage after = CommandProcessor.apply(image, command).image();
-        List<StateChange<?, ?>> state = new ArrayList<>(command.state());
-        command.changes().stream()
+        Stream<String> topics = command.changes().stream()
                 .flatMap(change -> change.resource().type() == ConfigResource.Type.TOPIC
                         ? Stream.of(change.resource().name())
                         : image.topics().keySet().stream())
-                .distinct()
-                .forEach(topic -> {
-                    long beforeMs = tombstoneMs(config.topicValues(image, topic));
-                    if (beforeMs < tombstoneMs(config.topicValues(after, topic))) {
-                        long lowestMs = image.state()
-                                .get(StateParts.EARLIER_COMPACTIONS, topic)
-                                .map(earlier -> Math.min(beforeMs, earlier.tombstoneMs()))
-                                .orElse(beforeMs);
-                        state.add(StateParts.EARLIER_COMPACTIONS.set(topic, new EarlierCompaction(lowestMs, nowMs)));
-                    }
-                });
+                .distinct();
+        List<StateChange<?, ?>> state = new ArrayList<>(command.state());
+        state.addAll(entries(config, image, topics, topic -> config.topicValues(after, topic), nowMs));
         return new MetadataCommand.ChangeConfigs(command.changes(), state);
+    }
+
+    /** Returns the command with which a broker that starts records its file, and what its earlier file has let it remove. Empty if they are equal. */
+    public static Optional<MetadataCommand> atStart(EffectiveConfig config, ClusterImage image, long nowMs) {
+        FileCompaction before = storedFile(image, config.brokerId());
+        FileCompaction file = FileCompaction.of(config.staticConfig());
+        if (!StandbyMarks.storesRoles(image) || file.equals(before)) {
+            return Optional.empty();
+        }
+        List<StateChange<?, ?>> state = new ArrayList<>();
+        state.add(StateParts.FILE_COMPACTIONS.set(config.brokerId(), file));
+        if (needsEntries(image)) {
+            state.addAll(entries(
+                    before.config(config.brokerId()),
+                    image,
+                    image.topics().keySet().stream(),
+                    topic -> config.topicValues(image, topic),
+                    nowMs));
+        }
+        return Optional.of(new MetadataCommand.ChangeState(state));
+    }
+
+    /** Returns the lowest delete.retention.ms with which any broker compacts a topic now. Empty below feature level 12, or if none compacts it. */
+    public static Optional<Long> lowestTombstoneMs(ClusterImage image, String topic) {
+        return image.brokers().keySet().stream()
+                .filter(_ -> StandbyMarks.storesRoles(image))
+                .map(id -> tombstoneMs(storedFile(image, id).config(id).topicValues(image, topic)))
+                .filter(ms -> ms < Long.MAX_VALUE)
+                .min(Long::compare);
+    }
+
+    private static FileCompaction storedFile(ClusterImage image, int brokerId) {
+        return image.state().get(StateParts.FILE_COMPACTIONS, brokerId).orElse(FileCompaction.NONE);
+    }
+
+    /** Only a cluster that some standby has copied needs them. */
+    private static boolean needsEntries(ClusterImage image) {
+        return StandbyMarks.storesRoles(image)
+                && !image.state().keys(StateParts.COPY_COUNTS).isEmpty();
+    }
+
+    private static List<StateChange<?, ?>> entries(
+            EffectiveConfig before,
+            ClusterImage image,
+            Stream<String> topics,
+            Function<String, ConfigValues> after,
+            long nowMs) {
+        List<StateChange<?, ?>> entries = new ArrayList<>();
+        topics.forEach(topic -> {
+            long beforeMs = tombstoneMs(before.topicValues(image, topic));
+            if (beforeMs < tombstoneMs(after.apply(topic))) {
+                long lowestMs = image.state()
+                        .get(StateParts.EARLIER_COMPACTIONS, topic)
+                        .map(earlier -> Math.min(beforeMs, earlier.tombstoneMs()))
+                        .orElse(beforeMs);
+                entries.add(StateParts.EARLIER_COMPACTIONS.set(topic, new EarlierCompaction(lowestMs, nowMs)));
+            }
+        });
+        return entries;
     }
 
     private static long tombstoneMs(ConfigValues topic) {

@@ -22,8 +22,7 @@ final class PrimaryCompaction {
 
     /** Returns the lowest delete.retention.ms that the topic may have had since a time, or empty if it was not compacted since then. May block. */
     OptionalLong tombstoneMs(ClusterLogs primary, String topic, long sinceMs) {
-        Settings settings = byTopic.asMap()
-                .computeIfAbsent(topic, _ -> new Settings(read(primary, topic), earlier(primary, topic)));
+        Settings settings = byTopic.asMap().computeIfAbsent(topic, _ -> settings(primary, topic));
         return LongStream.concat(
                         settings.tombstoneMs().stream(),
                         settings.earlier().filter(earlier -> earlier.appliedAfter(sinceMs)).stream()
@@ -31,11 +30,15 @@ final class PrimaryCompaction {
                 .min();
     }
 
-    /** A primary of version 1.2 cannot tell. */
-    private static Optional<EarlierCompaction> earlier(ClusterLogs primary, String topic) {
-        return primary.admin()
-                .find(DescribeEarlierCompactionCall.TYPE, new DescribeEarlierCompactionCall.Request(topic))
-                .flatMap(DescribeEarlierCompactionCall.Result::earlier);
+    /** A primary of version 1.2 tells only the present value of one broker. */
+    private static Settings settings(ClusterLogs primary, String topic) {
+        Optional<DescribeEarlierCompactionCall.Result> described = primary.admin()
+                .find(DescribeEarlierCompactionCall.TYPE, new DescribeEarlierCompactionCall.Request(topic));
+        LongStream ofAll = described.flatMap(DescribeEarlierCompactionCall.Result::lowestMs).stream()
+                .mapToLong(Long::longValue);
+        return new Settings(
+                LongStream.concat(read(primary, topic).stream(), ofAll).min(),
+                described.flatMap(DescribeEarlierCompactionCall.Result::earlier));
     }
 
     private static OptionalLong read(ClusterLogs primary, String topic) {

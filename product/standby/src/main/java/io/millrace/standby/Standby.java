@@ -19,6 +19,7 @@ import io.millrace.standby.director.Director;
 import io.millrace.standby.machine.StandbyStateMachine;
 import io.millrace.standby.machine.StatusReport;
 import io.millrace.standby.operation.AnnounceRoleOperation;
+import io.millrace.standby.operation.CheckWayBackOperation;
 import io.millrace.standby.operation.CountCopyOperation;
 import io.millrace.standby.operation.CreateStandbyOperation;
 import io.millrace.standby.operation.DescribeEarlierCompactionOperation;
@@ -66,6 +67,7 @@ public final class Standby implements AutoCloseable {
                 new DescribeEarlierCompactionOperation(metadata),
                 new CountCopyOperation(metadata),
                 new ProbeClusterOperation(),
+                new CheckWayBackOperation(metadata),
                 new PurgeCopyOperation(metadata, replicas),
                 new ReadFinishedJobsOperation(metadata, queues),
                 new DescribeStandbyOperation(this::localStatus));

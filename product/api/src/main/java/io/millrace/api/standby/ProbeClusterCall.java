@@ -9,6 +9,10 @@ public final class ProbeClusterCall {
     public static final OperationType<Request, Result> TYPE =
             OperationType.json("CheckOtherCluster", Request.class, Result.class);
 
+    /** Lets a standby send that call to its primary, with the settings of the link. */
+    public static final OperationType<OperationType.Empty, Result> WAY_BACK =
+            OperationType.json("CheckWayBack", OperationType.Empty.class, Result.class);
+
     /**
      * @param settings of a client, as in a link
      * @param clusterId of the cluster to which they must lead

@@ -53,8 +53,8 @@ record PromotionWatch(
                 promotingMs = nowMs.getAsLong();
             } else if (nowMs.getAsLong() - promotingMs > STALE_MAX.toMillis()) {
                 throw CliException.failed(
-                        "The promotion was abandoned, by 'millrace standby create --from HOST:PORT' here or by a forced promotion of the other cluster."
-                                + " This cluster is still a standby. See 'millrace standby status'.");
+                        "The promotion was abandoned, by 'millrace standby create --from HOST:PORT' here, by a forced promotion of the other cluster, or by a failed check."
+                                + " This cluster is still a standby. See 'millrace standby promote --dry-run'.");
             }
             if (!present.problem().isEmpty() && !present.problem().equals(shown)) {
                 shown = present.problem();

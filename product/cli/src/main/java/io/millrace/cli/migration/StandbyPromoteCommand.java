@@ -1,6 +1,7 @@
 package io.millrace.cli.migration;
 
 import io.millrace.api.standby.DescribePrimaryCall;
+import io.millrace.api.standby.ProbeClusterCall;
 import io.millrace.api.standby.PromoteStandbyCall;
 import io.millrace.api.standby.PromoteStandbyCall.Request;
 import io.millrace.api.standby.StandbyStatus;
@@ -12,6 +13,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.client.ClusterAdmin;
+import io.millrace.protocol.operation.OperationType;
 import io.millrace.system.UntrustedText;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,6 +94,14 @@ final class StandbyPromoteCommand extends StandbySubcommand {
         if (!isForced && PairedClients.describe(admin).isEmpty()) {
             reasons.add(
                     "Brokers of version 1.2 cannot check a planned switch. Upgrade this cluster first, or use the command of that version.");
+        } else if (!isForced
+                && List.of(StandbyStatus.STARTING, StandbyStatus.FOLLOWING).contains(status.state())) {
+            String problem = admin.call(ProbeClusterCall.WAY_BACK, new OperationType.Empty())
+                    .problem();
+            if (!problem.isEmpty()) {
+                reasons.add("The primary could not follow this cluster after a switch. " + Table.printable(problem)
+                        + " Correct that. If an address or a login has changed, run 'millrace standby create --from HOST:PORT' again.");
+            }
         }
         return reasons;
     }

@@ -39,6 +39,11 @@ public record TopicDefinition(
         return value(TopicConfig.CLEANUP_POLICY_CONFIG, "").contains(TopicConfig.CLEANUP_POLICY_COMPACT);
     }
 
+    /** Whether retention.ms and retention.bytes apply. */
+    public boolean deletes() {
+        return value(TopicConfig.CLEANUP_POLICY_CONFIG, "").contains(TopicConfig.CLEANUP_POLICY_DELETE);
+    }
+
     /** Returns a limit such as retention.ms, or -1 if the topic has none. */
     public long limit(String key) {
         return Long.parseLong(value(key, "-1").strip());

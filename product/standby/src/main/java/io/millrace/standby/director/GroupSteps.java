@@ -28,16 +28,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
+import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.GroupSubscribedToTopicException;
 import org.apache.kafka.common.errors.OperationNotAttemptedException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,6 +100,47 @@ final class GroupSteps {
                                                                 new Queue(group.name(), position.partition()),
                                                                 List.of()))))))
                         .toList());
+    }
+
+    /** Leaves out the groups whose coordinator is not available. They cannot commit. */
+    List<GroupProgress> ofPrimary() {
+        Admin primary = clusters.other().admin();
+        Map<Boolean, List<String>> byShare =
+                AdminResponses.await(primary.listGroups(new ListGroupsOptions().timeoutMs(LogSteps.READ_TIMEOUT_MS))
+                                .valid())
+                        .stream()
+                        .collect(Collectors.partitioningBy(
+                                group -> group.type().equals(Optional.of(GroupType.SHARE)),
+                                Collectors.mapping(GroupListing::groupId, Collectors.toList())));
+        var reader = new OffsetReader(primary).withTimeoutMs(LogSteps.READ_TIMEOUT_MS);
+        return Stream.concat(
+                        read(
+                                reader.requestCommitted(byShare.getOrDefault(false, List.of())),
+                                false,
+                                OffsetAndMetadata::offset),
+                        read(
+                                reader.requestShareStates(byShare.getOrDefault(true, List.of())),
+                                true,
+                                SharePartitionOffsetInfo::startOffset))
+                .toList();
+    }
+
+    private static <T> Stream<GroupProgress> read(
+            Map<String, KafkaFuture<Map<TopicPartition, T>>> responses, boolean isShare, ToLongFunction<T> offset) {
+        return responses.entrySet().stream().flatMap(response -> {
+            try {
+                Map<TopicPartition, GroupProgress.Position> positions = new HashMap<>();
+                AdminResponses.await(response.getValue()).forEach((partition, state) -> {
+                    if (state != null && offset.applyAsLong(state) >= 0) {
+                        positions.put(partition, new GroupProgress.Position(offset.applyAsLong(state), "", List.of()));
+                    }
+                });
+                return Stream.of(new GroupProgress(response.getKey(), isShare, positions));
+            } catch (RetriableException | GroupIdNotFoundException e) {
+                LOG.debug("Cannot read the group {} of the primary", response.getKey(), e);
+                return Stream.empty();
+            }
+        });
     }
 
     /** An offset's metadata is the time of the cut. Its leader epoch is the number of unstable offsets, which version 1.2 neither sets nor reads. */

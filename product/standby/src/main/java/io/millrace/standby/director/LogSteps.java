@@ -22,12 +22,13 @@ import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 
 /** Reads the logs of both clusters, and ends their transactions. Used by the director's thread. */
 record LogSteps(Clusters clusters) {
-    private static final int OFFSETS_TIMEOUT_MS = 3_000;
+    static final int READ_TIMEOUT_MS = 3_000;
 
     /** Leaves out the partitions that are not available. */
     Map<TopicPartition, Long> offsets(Step.Side side, Step.Bound bound, List<TopicPartition> partitions) {
@@ -48,9 +49,24 @@ record LogSteps(Clusters clusters) {
         return offsets;
     }
 
+    /** Returns the size of each partition's largest replica in this cluster. */
+    Map<TopicPartition, Long> sizes() {
+        Admin admin = clusters.own().admin();
+        List<Integer> brokers = AdminResponses.await(admin.describeCluster().nodes()).stream()
+                .map(Node::id)
+                .toList();
+        Map<TopicPartition, Long> sizes = new HashMap<>();
+        AdminResponses.await(admin.describeLogDirs(brokers).allDescriptions()).values().stream()
+                .flatMap(directories -> directories.values().stream())
+                .forEach(directory -> directory
+                        .replicaInfos()
+                        .forEach((partition, replica) -> sizes.merge(partition, replica.size(), Math::max)));
+        return sizes;
+    }
+
     private OffsetReader reader(Step.Side side) {
         return new OffsetReader(clusters.of(side).admin())
-                .withTimeoutMs(OFFSETS_TIMEOUT_MS)
+                .withTimeoutMs(READ_TIMEOUT_MS)
                 .leavingOut(RetriableException.class);
     }
 

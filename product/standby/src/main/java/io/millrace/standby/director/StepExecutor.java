@@ -3,12 +3,12 @@ package io.millrace.standby.director;
 import io.millrace.api.standby.AnnounceRoleCall;
 import io.millrace.api.standby.CreateStandbyCall;
 import io.millrace.api.standby.DescribePrimaryCall;
-import io.millrace.api.standby.ProbeClusterCall;
 import io.millrace.api.standby.StandbyStatus;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.client.ClusterAdmin;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.protocol.operation.OperationType;
+import io.millrace.standby.link.WayBack;
 import io.millrace.standby.machine.Step;
 import io.millrace.standby.operation.CountCopyOperation;
 import java.util.function.Function;
@@ -41,24 +41,20 @@ final class StepExecutor {
             case Step.Describe each -> with(other().call(DescribePrimaryCall.TYPE, each.request()), each.then());
             case Step.ReadStatus each ->
                 with(clusters.of(each.side()).admin().call(StandbyStatus.TYPE, new OperationType.Empty()), each.then());
-            // A primary of version 1.2 cannot check the way back.
-            case Step.Probe each ->
-                with(
-                        other().find(ProbeClusterCall.TYPE, each.request())
-                                .map(ProbeClusterCall.Result::problem)
-                                .orElse(""),
-                        each.then());
+            case Step.Probe each -> with(WayBack.problem(other(), each.request()), each.then());
             case Step.Hold each -> after(() -> other().call(CreateStandbyCall.TYPE, each.request()), each.then());
             case Step.Announce each -> after(() -> other().call(AnnounceRoleCall.TYPE, each.request()), each.then());
             case Step.Count each -> with(count(each.known()), each.then());
             case Step.ReadOffsets each -> with(logs.offsets(each.side(), each.bound(), each.partitions()), each.then());
             case Step.FindTimes each -> with(logs.offsetsAt(each.timesMs()), each.then());
+            case Step.ReadSizes each -> with(logs.sizes(), each.then());
             case Step.ReadProducers each -> with(clusters.of(each.side()).producers(each.partitions()), each.then());
             case Step.FindCommits each -> with(logs.firstCommits(each.ranges()), each.then());
             case Step.Fence each -> after(() -> logs.fence(each.side(), each.producerIds()), each.then());
             case Step.Abort each -> after(() -> logs.abort(each.transactions()), each.then());
             case Step.Purge each -> after(() -> topics.purge(each.starts()), each.then());
             case Step.TakeCut each -> with(groups.takeCut(each.side(), each.topicIds()), each.then());
+            case Step.ReadGroups each -> with(groups.ofPrimary(), each.then());
             case Step.ReadSavedCut each -> with(groups.savedCut(), each.then());
             case Step.SaveCut each -> after(() -> groups.save(each.changes()), each.then());
             case Step.DeleteSavedCut each -> after(groups::deleteSavedCut, each.then());

@@ -12,8 +12,6 @@ import io.millrace.metadata.standby.CopyProgress;
 import io.millrace.metadata.state.StateChange;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,26 +32,16 @@ final class Cuts {
     private static final long COMPLETE_INTERVAL_MS_MIN = 5_000;
     private static final long COMPLETE_INTERVAL_MS_MAX = 600_000;
 
-    /** While a cut waits for its records, new groups are looked for at this interval. */
-    private static final long NEW_GROUPS_INTERVAL_MS = 5_000;
-
     private final Situation at;
     private final CopiedTopics topics;
     private Optional<Taken> pending = Optional.empty();
-    private long newGroupsDueMs;
 
     /**
      * @param primary as it was before the cut
      * @param stable the primary's last stable offsets before the cut, which has the markers of all earlier records
      * @param timeMs the time of day of the request
-     * @param started gets the partitions in which the groups were {@linkplain GroupFollowing#start started}
      */
-    private record Taken(
-            ClusterCut cut,
-            Primary primary,
-            Map<TopicPartition, Long> stable,
-            long timeMs,
-            Set<TopicPartition> started) {}
+    private record Taken(ClusterCut cut, Primary primary, Map<TopicPartition, Long> stable, long timeMs) {}
 
     Cuts(Situation at, CopiedTopics topics) {
         this.at = at;
@@ -129,9 +117,7 @@ final class Cuts {
                 Step.Bound.STABLE,
                 partitions,
                 stable -> new Step.TakeCut(
-                        Step.Side.OTHER,
-                        ids,
-                        cut -> check(new Taken(cut, primary, stable, timeMs, new HashSet<>()), then, ifUseless)));
+                        Step.Side.OTHER, ids, cut -> check(new Taken(cut, primary, stable, timeMs), then, ifUseless)));
     }
 
     /** A partition that was created during the request is missing in the cut. That matters only if it may have a part of the cut's transactions. */
@@ -159,7 +145,6 @@ final class Cuts {
                                     ? ifUseless.apply(after)
                                     : new Step.CopySchemas(() -> {
                                         pending = Optional.of(taken);
-                                        newGroupsDueMs = at.now.steadyMs() + NEW_GROUPS_INTERVAL_MS;
                                         return measureEnds(() -> saveIfReached(taken, after, then));
                                     }));
                 }));
@@ -175,7 +160,6 @@ final class Cuts {
         Map<TopicPartition, Long> ends = new HashMap<>();
         List<TopicPartition> leftOut = new ArrayList<>();
         Set<String> covered = topics.covered(primary).keySet();
-        Set<TopicPartition> uncovered = new LinkedHashSet<>();
         boolean isReached = true;
         for (var each : new TreeMap<>(Maps.filterKeys(
                         taken.cut().ends(), name -> covered.contains(name) && isSameTopic(taken, primary, name)))
@@ -184,13 +168,6 @@ final class Cuts {
             for (TopicPartition partition :
                     CopyQueries.partitions(each.getKey(), each.getValue().size())) {
                 long end = each.getValue().get(partition.partition());
-                if (isCopy
-                        && end > 0
-                        && saved(partition).end() == 0
-                        && at.found.ownEnds.containsKey(partition)
-                        && !at.found.stopped.contains(each.getKey())) {
-                    uncovered.add(partition);
-                }
                 if (at.found.stopped.contains(each.getKey())) {
                     if (end != (isCopy ? saved(partition).end() : 0)) {
                         leftOut.add(partition);
@@ -203,14 +180,7 @@ final class Cuts {
             }
         }
         if (!isReached) {
-            if (at.now.steadyMs() >= newGroupsDueMs) {
-                return startNewGroups(taken, primary, () -> then.apply(Optional.empty()));
-            }
-            uncovered.removeAll(taken.started());
-            return GroupFollowing.start(at, taken.cut(), uncovered, _ -> {
-                taken.started().addAll(uncovered);
-                return then.apply(Optional.empty());
-            });
+            return then.apply(Optional.empty());
         }
         leftOut.removeIf(partition -> at.newerState().has(StateParts.INCOMPLETE_COPIES, partition.topic()));
         return Transactions.findTopics(
@@ -220,36 +190,13 @@ final class Cuts {
                         incomplete, () -> save(taken, primary, ends, () -> then.apply(Optional.of(ends)))));
     }
 
-    /** Starts the groups whose first commit in a partition came after the saved cut. The pending cut gets them too, or it would remove them again. */
-    private Step startNewGroups(Taken taken, Primary primary, Supplier<Step> then) {
-        newGroupsDueMs = at.now.steadyMs() + NEW_GROUPS_INTERVAL_MS;
-        List<String> ids = new ArrayList<>();
-        Set<TopicPartition> copied = new LinkedHashSet<>();
-        topics.covered(primary).forEach((name, source) -> {
-            if (CopyQueries.isCopyOf(at.image(), name, primary) && !at.found.stopped.contains(name)) {
-                ids.add(source.id());
-                copied.addAll(CopyQueries.partitions(name, source.partitions()));
-            }
+    /** See {@link GroupFollowing#start}. The pending cut gets the groups too, or it would remove them again. */
+    Step startGroups(Primary primary, Supplier<Step> then) {
+        return GroupFollowing.start(at, primary, groups -> {
+            pending = pending.map(taken ->
+                    new Taken(taken.cut().withMissing(groups), taken.primary(), taken.stable(), taken.timeMs()));
+            return then.get();
         });
-        copied.retainAll(at.found.ownEnds.keySet());
-        return new Step.TakeCut(
-                Step.Side.OTHER,
-                ids,
-                later -> PeerContact.describe(
-                        at,
-                        false,
-                        after -> PeerContact.requireHistory(
-                                at,
-                                after.count(),
-                                () -> GroupFollowing.start(at, later, copied, started -> {
-                                    pending = Optional.of(new Taken(
-                                            taken.cut().withMissing(started),
-                                            taken.primary(),
-                                            taken.stable(),
-                                            taken.timeMs(),
-                                            taken.started()));
-                                    return then.get();
-                                }))));
     }
 
     private SavedCut.Point saved(TopicPartition partition) {

@@ -31,9 +31,6 @@ public final class Findings {
     /** See {@link PurgedRecords}. */
     Map<TopicPartition, CopyGap> purged = Map.of();
 
-    /** The reason why the primary cannot reach this cluster, or empty text. Absent until the primary has been asked. */
-    Optional<String> wayBack = Optional.empty();
-
     String peerState = StandbyStatus.Peer.WAITING;
     String peerProblem = "";
 
@@ -69,7 +66,6 @@ public final class Findings {
         copy.stopped = stopped;
         copy.groupsBehind = groupsBehind;
         copy.purged = purged;
-        copy.wayBack = wayBack;
         copy.peerState = peerState;
         copy.peerProblem = peerProblem;
         copy.unstored = unstored;

@@ -88,8 +88,12 @@ final class Following {
                         "The primary is still the standby of this cluster. Unless it is being promoted, run 'millrace standby promote --force' on the cluster that has the latest records.");
             }
         }
+        Supplier<Step> follow =
+                () -> PeerContact.requireHistory(at, primary.count(), () -> follow(primary, withMetadata));
+        // The leaders go on copying records from a primary that has lost metadata.
         return measurePrimary(
-                primary, () -> PeerContact.requireHistory(at, primary.count(), () -> follow(primary, withMetadata)));
+                primary,
+                () -> primary.count() < at.progress().count() ? cuts.startGroups(primary, follow) : follow.get());
     }
 
     /** A partition that is not available keeps its last end, and one that the primary lacks has no records there. */
@@ -117,8 +121,8 @@ final class Following {
             metadataDueMs = Long.MIN_VALUE;
             return Step.End.AGAIN;
         }
-        Supplier<Step> cut =
-                () -> findStops(() -> cuts.advance(primary, reached -> planned.afterCut(primary, reached)));
+        Supplier<Step> cut = () -> findStops(() ->
+                cuts.startGroups(primary, () -> cuts.advance(primary, reached -> planned.afterCut(primary, reached))));
         // The copy of the metadata can replace a topic by another of its name.
         return withMetadata ? copyMetadata(primary, () -> cuts.measureOwn(cut)) : cut.get();
     }

@@ -13,6 +13,17 @@ import org.apache.kafka.common.TopicPartition;
  * @param deleted the partitions whose offsets are deleted first. A share group loses those of their whole topics
  */
 public record GroupEdit(Set<TopicPartition> deleted, GroupProgress set) {
+    /** Whether this edit changes only offsets that a group has, and moves none of them back. */
+    boolean onlyAdvances(GroupProgress present) {
+        return deleted.isEmpty()
+                && set.positions().entrySet().stream()
+                        .allMatch(
+                                each -> Optional.ofNullable(present.positions().get(each.getKey()))
+                                        .filter(position -> position.offset()
+                                                <= each.getValue().offset())
+                                        .isPresent());
+    }
+
     /** Returns the edit that gives a group the wanted positions in some partitions, unless it has them. */
     static Optional<GroupEdit> between(GroupProgress present, GroupProgress wanted, Set<TopicPartition> partitions) {
         Set<TopicPartition> deleted = present.positions().keySet().stream()

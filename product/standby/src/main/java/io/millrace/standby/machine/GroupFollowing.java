@@ -1,13 +1,13 @@
 package io.millrace.standby.machine;
 
 import com.google.common.collect.Maps;
+import io.millrace.api.standby.DescribePrimaryCall.Primary;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.StateParts;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.state.StateChange;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,57 +61,84 @@ final class GroupFollowing {
                             .sorted()
                             .<StateChange<?, ?>>map(StateParts.COPIED_GROUPS::remove)
                             .toList();
-                    return edit(edits, refused -> {
+                    Supplier<Step> apply = () -> edit(edits, refused -> {
                         at.found.groupsBehind = refused;
                         return at.storeNewer(gone, then);
                     });
+                    return needsCount(at, present, edits)
+                            ? PeerContact.raiseCount(at, count -> PeerContact.requireHistory(at, count, apply))
+                            : apply.get();
                 }));
     }
 
     /**
-     * Starts the primary's groups at the beginning of the partitions in which they have no offset here. A forced promotion keeps the records that have arrived
-     * there, and a group without an offset could skip them. The real offsets wait for the cut, because they may belong to its transactions.
-     *
-     * @param then gets the groups of these partitions, each at the beginning
+     * Whether an edit adds an offset, removes one, or moves one back. A primary from older disks that lack such a change must not undo it here,
+     * because the group could then skip records. Disks that lack only progress make a group repeat records. A group that refuses its edit has
+     * been counted at the first attempt.
      */
-    static Step start(
-            Situation at, ClusterCut cut, Set<TopicPartition> partitions, Function<List<GroupProgress>, Step> then) {
-        List<GroupProgress> readers = withoutSavedCut(cut.groups()).stream()
-                .filter(group -> !Collections.disjoint(group.positions().keySet(), partitions))
-                .toList();
-        return readers.isEmpty()
-                ? then.apply(List.of())
-                : at.offsets(
-                        Step.Side.OTHER,
-                        Step.Bound.START,
-                        List.copyOf(partitions),
-                        starts -> claim(
-                                at,
-                                readers,
-                                () -> readOwn(
-                                        at,
-                                        present -> edit(
-                                                additions(present, readers, starts),
-                                                _ -> then.apply(readers.stream()
-                                                        .map(group -> group.within(starts))
-                                                        .toList())))));
+    private static boolean needsCount(Situation at, List<GroupProgress> present, List<GroupEdit> edits) {
+        Map<GroupProgress, GroupProgress> own = Maps.uniqueIndex(present, GroupFollowing::emptied);
+        return edits.stream()
+                .filter(edit -> !at.found.groupsBehind.contains(edit.set().name()))
+                .anyMatch(edit -> !edit.onlyAdvances(own.getOrDefault(emptied(edit.set()), emptied(edit.set()))));
+    }
+
+    /**
+     * Starts the primary's groups at the beginning of the copies in which they have no offset here. A forced promotion keeps the records that have
+     * arrived since the saved cut, and a group without an offset could skip them. The real offsets wait for a cut, because they may belong to its
+     * transactions.
+     *
+     * @param then gets these groups with the positions that they have here
+     */
+    static Step start(Situation at, Primary primary, Function<List<GroupProgress>, Step> then) {
+        Set<TopicPartition> copied =
+                Set.copyOf(CopyQueries.partitions(CopyQueries.marked(at.image(), CopyMark::isCopy).stream()
+                        .filter(topic -> CopyQueries.isCopyOf(at.image(), topic.name(), primary))
+                        .toList()));
+        return new Step.ReadGroups(groups -> {
+            List<GroupProgress> readers = withoutSavedCut(groups).stream()
+                    .map(group -> group.only(copied::contains))
+                    .filter(group -> !group.positions().isEmpty())
+                    .toList();
+            return readers.isEmpty()
+                    ? then.apply(List.of())
+                    : readOwn(at, present -> start(at, readers, present, then));
+        });
     }
 
     /** Leaves alone the offsets that a group has, as in a former primary, and a group of the other type. The cut replaces both. */
-    private static List<GroupEdit> additions(
-            List<GroupProgress> present, List<GroupProgress> readers, Map<TopicPartition, Long> starts) {
+    private static Step start(
+            Situation at,
+            List<GroupProgress> readers,
+            List<GroupProgress> present,
+            Function<List<GroupProgress>, Step> then) {
         Map<String, GroupProgress> own = new HashMap<>();
         present.forEach(group -> own.put(group.name(), group));
-        List<GroupEdit> edits = new ArrayList<>();
+        List<GroupProgress> known = new ArrayList<>();
+        List<GroupProgress> missing = new ArrayList<>();
         for (GroupProgress reader : readers) {
             GroupProgress group = own.getOrDefault(reader.name(), emptied(reader));
             if (group.isShare() == reader.isShare()) {
-                GroupProgress missing = reader.within(
-                        Maps.filterKeys(starts, partition -> !group.positions().containsKey(partition)));
-                GroupEdit.between(group, missing, Set.of()).ifPresent(edits::add);
+                known.add(group.only(reader.positions()::containsKey));
+                missing.add(reader.only(partition -> !group.positions().containsKey(partition)));
             }
         }
-        return edits;
+        List<TopicPartition> partitions = missing.stream()
+                .flatMap(group -> group.positions().keySet().stream())
+                .distinct()
+                .toList();
+        return at.offsets(Step.Side.OTHER, Step.Bound.START, partitions, starts -> {
+            List<GroupProgress> added = missing.stream()
+                    .map(group -> group.within(starts))
+                    .filter(group -> !group.positions().isEmpty())
+                    .toList();
+            List<GroupEdit> edits =
+                    added.stream().map(group -> new GroupEdit(Set.of(), group)).toList();
+            known.addAll(added);
+            Supplier<Step> apply = () -> claim(at, added, () -> edit(edits, _ -> then.apply(known)));
+            // A primary that has lost metadata still sends records, so its new groups are started too.
+            return needsCount(at, present, edits) ? PeerContact.raiseCount(at, _ -> apply.get()) : apply.get();
+        });
     }
 
     /** Deletions come first, because the primary may have given a name to a group of the other type. */

@@ -1,11 +1,13 @@
 package io.millrace.standby.machine;
 
+import com.google.common.collect.Maps;
 import io.millrace.coordinator.share.StateBatch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /** The committed offsets of a consumer group, or the start offsets and finished jobs of a share group. */
@@ -25,6 +27,10 @@ public record GroupProgress(String name, boolean isShare, Map<TopicPartition, Po
             }
             return new Position(start, start == offset ? metadata : "", kept);
         }
+    }
+
+    GroupProgress only(Predicate<TopicPartition> isKept) {
+        return new GroupProgress(name, isShare, Map.copyOf(Maps.filterKeys(positions, isKept::test)));
     }
 
     /** Keeps the partitions that have one of these ends, and nothing beyond them. */

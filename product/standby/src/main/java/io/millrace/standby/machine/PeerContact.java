@@ -4,6 +4,7 @@ import io.millrace.api.standby.AnnounceRoleCall;
 import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.api.standby.DescribePrimaryCall.Primary;
 import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.standby.CopyProgress;
 import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.RoleEpoch;
 import java.util.List;
@@ -64,6 +65,27 @@ final class PeerContact {
 
     static boolean is(Primary peer, PairRole.Kind kind) {
         return peer.standing().filter(standing -> standing.kind() == kind).isPresent();
+    }
+
+    /**
+     * Raises the count in both clusters, so that older disks of the primary are recognised from now on. Ends the round if an operator has created
+     * the link again, because the metadata is then copied first.
+     *
+     * @param then gets the primary's count, which stays as it is if the primary has lost metadata
+     */
+    static Step raiseCount(Situation at, Function<Long, Step> then) {
+        long known = at.progress().count();
+        return new Step.Count(known, count -> {
+            CopyProgress stored = at.progress();
+            if (stored.count() == 0) {
+                return Step.End.AGAIN;
+            }
+            return count < known
+                    ? then.apply(count)
+                    : at.submit(
+                            List.of(StandbyMarks.store(stored.withMetadata(count, stored.state(), stored.digests()))),
+                            () -> then.apply(count));
+        });
     }
 
     /** Continues unless the primary has lost metadata that this cluster has copied. */

@@ -4,16 +4,15 @@ import io.millrace.api.standby.AnnounceRoleCall;
 import io.millrace.api.standby.CreateStandbyCall;
 import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.api.standby.DescribePrimaryCall.Primary;
-import io.millrace.api.standby.ProbeClusterCall;
 import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.RoleEpoch;
 import io.millrace.metadata.standby.StandbyLink;
+import io.millrace.standby.link.WayBack;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -26,10 +25,6 @@ final class PlannedSwitch {
     /** Open transactions get this time to commit the records that they have. */
     private static final long GRACE_MS = 1_000;
 
-    /** A drill shows the result of the last probe. A real switch probes again. */
-    private static final long PROBE_INTERVAL_MS = 15_000;
-
-    private static final long FAILED_PROBE_INTERVAL_MS = 20_000;
     private static final Step.End SOON = new Step.End("", 50);
 
     private final Situation at;
@@ -40,7 +35,6 @@ final class PlannedSwitch {
     private Optional<Set<String>> held = Optional.empty();
 
     private long heldMs;
-    private long probeDueMs = Long.MIN_VALUE;
 
     /** @param refresh lets the next round read everything again */
     PlannedSwitch(Situation at, CopiedTopics topics, Runnable refresh) {
@@ -61,8 +55,7 @@ final class PlannedSwitch {
      */
     Step afterCut(Primary primary, Optional<Map<TopicPartition, Long>> reached) {
         if (at.link.phase() == StandbyLink.Phase.FOLLOWING) {
-            Step end = new Step.End("", Step.End.PAUSE_MS);
-            return reached.isPresent() && at.now.steadyMs() >= probeDueMs ? probe(() -> end) : end;
+            return new Step.End("", Step.End.PAUSE_MS);
         }
         boolean hasObstacle = !at.found.stopped.isEmpty() || !at.found.groupsBehind.isEmpty();
         if (!hasYielded(primary)) {
@@ -71,7 +64,9 @@ final class PlannedSwitch {
             }
             return reached.isEmpty()
                     ? SOON
-                    : probe(() -> at.found.wayBack.orElseThrow().isEmpty() ? hold(primary) : abandon());
+                    : new Step.Probe(
+                            WayBack.request(at.image(), at.link),
+                            problem -> problem.isEmpty() ? hold(primary) : abandon());
         }
         if (held.filter(ids -> ids.containsAll(topicIds(primary))).isEmpty()) {
             return hold(primary);
@@ -99,14 +94,6 @@ final class PlannedSwitch {
         return topics.covered(primary).values().stream()
                 .map(DescribePrimaryCall.Source::id)
                 .toList();
-    }
-
-    private Step probe(Supplier<Step> then) {
-        return new Step.Probe(new ProbeClusterCall.Request(at.peerLink().primary(), at.ownId()), problem -> {
-            at.found.wayBack = Optional.of(problem);
-            probeDueMs = at.now.steadyMs() + (problem.isEmpty() ? PROBE_INTERVAL_MS : FAILED_PROBE_INTERVAL_MS);
-            return then.get();
-        });
     }
 
     private Step hold(Primary primary) {

@@ -2,6 +2,7 @@ package io.millrace.standby.machine;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.metadata.standby.CopyGap;
 import io.millrace.migration.cluster.TopicDefinition;
 import java.util.HashMap;
@@ -30,19 +31,44 @@ final class PurgedRecords {
     /** The clusters apply the same retention at different times, so records that the primary may delete anyway do not count. */
     static Step find(Situation at, List<TopicDefinition> copies, DelayedLosses.Starts starts, Supplier<Step> then) {
         Map<TopicPartition, Long> keptSinceMs = new HashMap<>();
+        Map<TopicPartition, Long> bytesMax = new HashMap<>();
         for (TopicDefinition topic : copies) {
-            if (topic.compacted() || topic.limit(TopicConfig.RETENTION_BYTES_CONFIG) >= 0) {
-                continue;
-            }
-            long retentionMs = topic.limit(TopicConfig.RETENTION_MS_CONFIG);
+            long retentionMs = topic.deletes() ? topic.limit(TopicConfig.RETENTION_MS_CONFIG) : -1;
+            long retentionBytes = topic.deletes() ? topic.limit(TopicConfig.RETENTION_BYTES_CONFIG) : -1;
             for (TopicPartition partition : CopyQueries.partitions(topic.name(), topic.partitions())) {
                 long own = starts.own().getOrDefault(partition, 0L);
                 if (own > starts.ofPrimary().getOrDefault(partition, Long.MAX_VALUE)
                         && own <= copyStart(at.image(), partition)) {
                     keptSinceMs.put(partition, retentionMs < 0 ? 0 : Math.max(0, at.now.timeMs() - retentionMs));
+                    if (retentionBytes >= 0) {
+                        bytesMax.put(partition, retentionBytes);
+                    }
                 }
             }
         }
+        // retention.bytes never leaves a log smaller than the limit, so a smaller one has lost its first records in
+        // another way.
+        return bytesMax.isEmpty()
+                ? findKept(at, keptSinceMs, starts, then)
+                : new Step.ReadSizes(sizes -> {
+                    bytesMax.forEach((partition, limit) -> {
+                        if (sizes.getOrDefault(partition, 0L) + uploadedBytes(at.image(), partition) >= limit) {
+                            keptSinceMs.remove(partition);
+                        }
+                    });
+                    return findKept(at, keptSinceMs, starts, then);
+                });
+    }
+
+    private static long uploadedBytes(ClusterImage image, TopicPartition partition) {
+        return image.topic(partition.topic())
+                .flatMap(topic -> image.remote().log(topic.id(), partition.partition()))
+                .map(RemoteLog::sizeInBytes)
+                .orElse(0L);
+    }
+
+    private static Step findKept(
+            Situation at, Map<TopicPartition, Long> keptSinceMs, DelayedLosses.Starts starts, Supplier<Step> then) {
         Function<Map<TopicPartition, Long>, Step> note = firstKept -> {
             Map<TopicPartition, CopyGap> missing = new HashMap<>();
             firstKept.forEach((partition, first) -> {

@@ -137,7 +137,7 @@ public final class StatusReport {
                             false,
                             false,
                             "The copy has stopped, so a planned switch would lose records. See 'millrace standby status', or add --force."));
-        } else if (lagMs == StandbyStatus.UNKNOWN || lagMs > SWITCH_LAG_MS_MAX || found.wayBack.isEmpty()) {
+        } else if (lagMs == StandbyStatus.UNKNOWN || lagMs > SWITCH_LAG_MS_MAX || !found.hasSucceeded) {
             refusals.add(new Refusal(
                     false,
                     true,
@@ -163,13 +163,6 @@ public final class StatusReport {
                                             .distinct())
                                     + ". To copy them, delete these topics here. To give them up, run 'millrace topic purge TOPIC' on the primary."));
         }
-        found.wayBack
-                .filter(problem -> !problem.isEmpty())
-                .ifPresent(problem -> refusals.add(new Refusal(
-                        false,
-                        false,
-                        "The primary could not follow this cluster after a switch. " + problem
-                                + " Correct that, and run 'millrace standby create --from HOST:PORT' again.")));
         return refusals;
     }
 

@@ -80,6 +80,9 @@ public sealed interface Step {
     record FindTimes(Map<TopicPartition, Long> timesMs, Function<Map<TopicPartition, Long>, Step> then)
             implements Step {}
 
+    /** The result has the bytes of this cluster's partitions on its disks. It lacks the partitions that are not available. */
+    record ReadSizes(Function<Map<TopicPartition, Long>, Step> then) implements Step {}
+
     record ReadProducers(
             Side side, List<TopicPartition> partitions, Function<Map<TopicPartition, List<ProducerState>>, Step> then)
             implements Step {}
@@ -101,6 +104,9 @@ public sealed interface Step {
     // ---- cuts and groups
 
     record TakeCut(Side side, List<String> topicIds, Function<ClusterCut, Step> then) implements Step {}
+
+    /** Reads the primary's groups without their finished jobs. Unlike a cut, it works while partitions are offline, and leaves out their groups. */
+    record ReadGroups(Function<List<GroupProgress>, Step> then) implements Step {}
 
     record ReadSavedCut(Function<SavedCut, Step> then) implements Step {}
 

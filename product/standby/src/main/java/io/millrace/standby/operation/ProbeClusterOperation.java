@@ -33,7 +33,7 @@ public record ProbeClusterOperation() implements Operation<ProbeClusterCall.Requ
         return Permission.onCluster(AclOperation.ALTER, AclOperation.ALTER_CONFIGS);
     }
 
-    /** It changes nothing, and a standby repeats it several times a minute. */
+    /** It changes nothing. */
     @Override
     public List<String> audited(ProbeClusterCall.Request request) {
         return List.of();
@@ -59,8 +59,12 @@ public record ProbeClusterOperation() implements Operation<ProbeClusterCall.Requ
             }
             return "";
         } catch (KafkaException e) {
-            return "Cannot connect to " + address + ": "
-                    + String.valueOf(Throwables.getRootCause(e).getMessage()).replaceFirst("\\.?\\s*$", ".");
+            return failure(address, e);
         }
+    }
+
+    static String failure(String address, KafkaException e) {
+        return "Cannot connect to " + address + ": "
+                + String.valueOf(Throwables.getRootCause(e).getMessage()).replaceFirst("\\.?\\s*$", ".");
     }
 }

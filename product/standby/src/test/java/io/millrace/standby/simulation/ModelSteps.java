@@ -85,13 +85,9 @@ final class ModelSteps {
                         each.then());
             case Step.Count each -> with(count(each.known()), each.then());
             case Step.ReadOffsets each -> with(offsets(each), each.then());
-            case Step.FindTimes each ->
-                with(
-                        Maps.toMap(
-                                each.timesMs().keySet(),
-                                partition -> log(other(), partition)
-                                        .firstSince(each.timesMs().getOrDefault(partition, 0L))),
-                        each.then());
+            case Step.FindTimes each -> with(firstSince(each.timesMs()), each.then());
+            case Step.ReadSizes each ->
+                with(Map.copyOf(Maps.transformValues(own.disk.logs, log -> log.end() - log.start)), each.then());
             case Step.ReadProducers each -> with(producers(at(each.side()), each.partitions()), each.then());
             case Step.FindCommits each ->
                 with(
@@ -104,6 +100,8 @@ final class ModelSteps {
                         () -> each.starts().forEach((partition, start) -> log(own, partition).start = start),
                         each.then());
             case Step.TakeCut each -> with(cut(at(each.side()), each.topicIds()), each.then());
+            case Step.ReadGroups each ->
+                with(pair.bug == PairBug.NEW_GROUPS_WAIT_FOR_A_CUT ? List.of() : groups(other()), each.then());
             case Step.ReadSavedCut each -> with(own.disk.saved, each.then());
             case Step.SaveCut each -> after(() -> save(each.changes()), each.then());
             case Step.DeleteSavedCut each -> after(() -> own.disk.saved = SavedCut.NONE, each.then());
@@ -275,6 +273,22 @@ final class ModelSteps {
                 Map.copyOf(Maps.filterKeys(positions, partition -> ends.containsKey(partition.topic()))))));
         groups.removeIf(group -> group.positions().isEmpty());
         return new ClusterCut(ends, groups);
+    }
+
+    private Map<TopicPartition, Long> firstSince(Map<TopicPartition, Long> timesMs) {
+        return Maps.toMap(
+                timesMs.keySet(), partition -> log(other(), partition).firstSince(timesMs.getOrDefault(partition, 0L)));
+    }
+
+    private static List<GroupProgress> groups(ModelCluster cluster) {
+        return cluster.disk.groups.entrySet().stream()
+                .map(group -> new GroupProgress(
+                        group.getKey(),
+                        group.getKey().startsWith(QUEUE),
+                        Map.copyOf(Maps.transformValues(
+                                group.getValue(),
+                                position -> new GroupProgress.Position(position.offset(), "", List.of())))))
+                .toList();
     }
 
     private void save(SavedCut changes) {

@@ -15,6 +15,7 @@ enum PairBug {
     DELETED_GROUPS_STAY(Optional.of(PairInvariant.SWITCH_LOSES_NOTHING)),
     NEW_TOPICS_SPOIL_THE_CUT(Optional.of(PairInvariant.STANDBY_CATCHES_UP)),
     PROMOTION_KEEPS_ALL_COMMITS(Optional.of(PairInvariant.TRANSACTIONS_ARE_WHOLE)),
+    NEW_GROUPS_WAIT_FOR_A_CUT(Optional.of(PairInvariant.NO_GROUP_SKIPS)),
     QUEUES_KEEP_FINISHED_JOBS(Optional.of(PairInvariant.NO_GROUP_SKIPS));
 
     private final String broken;

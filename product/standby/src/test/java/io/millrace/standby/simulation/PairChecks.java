@@ -10,6 +10,7 @@ import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.standby.machine.GroupProgress;
+import io.millrace.standby.machine.Step;
 import io.millrace.standby.simulation.ModelLog.Entry;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -187,6 +188,27 @@ final class PairChecks {
         if (pair.reaches(pair.east)) {
             calmRounds.merge(cluster, 1, Integer::sum);
         }
+    }
+
+    /** The round has begun after the commit. One that ends early, as after a change of the roles, promises nothing. */
+    void roundAfterFirstCommit(ModelCluster standby, String group, TopicPartition partition) {
+        String sourceId = standby.other()
+                .image()
+                .topic(partition.topic())
+                .orElseThrow()
+                .id()
+                .toString();
+        boolean hasFollowed = standby.director.nextStep() instanceof Step.End end
+                && end.problem().isEmpty()
+                && !end.equals(Step.End.AGAIN)
+                && standby.link().filter(StandbyLink::copies).isPresent()
+                && standby.mark(partition.topic()).isCopy()
+                && standby.mark(partition.topic()).sourceId().equals(sourceId)
+                && standby.disk.logs.containsKey(partition);
+        PairInvariant.NO_GROUP_SKIPS.require(
+                !hasFollowed
+                        || standby.disk.groups.getOrDefault(group, Map.of()).containsKey(partition),
+                () -> group + " has no offset of " + partition + " in " + standby);
     }
 
     void afterEvent() {

@@ -21,6 +21,10 @@ enum PairInvariant {
     /** A cluster acknowledges a commit only if it still has the transaction's records, and has not been replaced as the primary. */
     COMMIT_IS_KEPT,
 
+    /**
+     * No offset is ahead of what its group has read. A group has an offset in the standby one round after its first commit, and older disks of the
+     * primary do not take it away.
+     */
     NO_GROUP_SKIPS,
 
     /** No log is truncated below an offset up to which it has compacted or uploaded, unless it starts again. */

@@ -19,11 +19,14 @@ import io.millrace.standby.machine.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Has the cases that a transcript cannot show: events between steps that only read, the times of such steps, and stored notes. */
 class PairRacesTest {
@@ -153,7 +156,6 @@ class PairRacesTest {
         assertThat(east.write(fresh, ModelLog.NO_TRANSACTION)).isTrue();
         var position = new GroupProgress.Position(1, "", List.of());
         assertThat(east.commit("late", fresh, position)).isTrue();
-        pair.nowMs += 5_000;
         west.director.finishRound();
 
         var beginning = Map.of(fresh, new GroupProgress.Position(0, "", List.of()));
@@ -163,6 +165,74 @@ class PairRacesTest {
         assertThat(west.disk.groups).containsEntry("late", beginning);
         var _ = rounds();
         assertThat(west.disk.groups).containsEntry("late", Map.of(fresh, position));
+    }
+
+    private void commit(String group, long offset) {
+        assertThat(east.commit(group, ORDERS, new GroupProgress.Position(offset, "", List.of())))
+                .isTrue();
+    }
+
+    private long offsetInWest(String group) {
+        return Objects.requireNonNull(
+                        west.disk.groups.getOrDefault(group, Map.of()).get(ORDERS))
+                .offset();
+    }
+
+    /** An offline partition of the primary prevents every cut, while the records of the others are copied. */
+    @Test
+    void newGroupIsStartedBeforeTheRoundAsksForACut() {
+        var _ = rounds();
+        commit("late", 1);
+        runUntil(step -> step instanceof Step.TakeCut cut && cut.side() == Step.Side.OTHER);
+        assertThat(offsetInWest("late")).isZero();
+    }
+
+    @Test
+    void olderDisksThatLackAGroupStopTheLinkButNotTheStartOfOtherGroups() {
+        var _ = rounds();
+        ModelDisk older = east.disk.copy();
+        commit("late", 1);
+        var _ = rounds();
+        pair.startFromOlderDisks(east, older);
+        commit("later", 1);
+        run(west);
+        assertThat(west.director.status().problem()).contains("has lost metadata");
+        assertThat(offsetInWest("late")).isEqualTo(1);
+        assertThat(offsetInWest("later")).isZero();
+    }
+
+    @Test
+    void olderDisksThatLackAResetStopTheLink() {
+        commit("billing", 1);
+        var _ = rounds();
+        ModelDisk older = east.disk.copy();
+        commit("billing", 0);
+        var _ = rounds();
+        pair.startFromOlderDisks(east, older);
+        run(west);
+        assertThat(west.director.status().problem()).contains("has lost metadata");
+        assertThat(offsetInWest("billing")).isZero();
+    }
+
+    @Test
+    void progressOfAGroupWritesNoMetadataAndItsLossOnlyRepeatsRecords() {
+        commit("billing", 0);
+        var _ = rounds();
+        ModelDisk older = east.disk.copy();
+        commit("billing", 1);
+        assertThat(rounds()).noneMatch(Step.Count.class::isInstance);
+        pair.startFromOlderDisks(east, older);
+        var _ = rounds();
+        assertThat(offsetInWest("billing")).isZero();
+    }
+
+    @Test
+    void groupWithMembersInTheStandbyIsNotCountedInEachRound() {
+        var _ = rounds();
+        west.running.add("billing");
+        commit("billing", 1);
+        var _ = rounds();
+        assertThat(rounds()).noneMatch(Step.Count.class::isInstance);
     }
 
     /** Only a cut shows that the leaders on other brokers have truncated their logs, which opens transactions again. */
@@ -256,6 +326,26 @@ class PairRacesTest {
         assertThat(east.director.status().atRisk()).isZero();
     }
 
+    /** A record of the model has one byte, and two are left after the purge. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        compact,delete | -1 | 1
+        compact        |  2 | 1
+        delete         |  3 | 1
+        delete         |  2 | 0
+        """)
+    void switchBackIgnoresOnlyRecordsBeyondTheSizeLimit(String policy, String bytes, int lost) {
+        east.configure(
+                ORDERS.topic(),
+                Map.of(TopicConfig.CLEANUP_POLICY_CONFIG, policy, TopicConfig.RETENTION_BYTES_CONFIG, bytes));
+        assertThat(east.write(ORDERS, ModelLog.NO_TRANSACTION)).isTrue();
+        assertThat(east.write(ORDERS, ModelLog.NO_TRANSACTION)).isTrue();
+        var _ = rounds();
+        purgeAndSwitch();
+        assertThat(east.director.status().atRisk()).isEqualTo(lost);
+        assertThat(east.director.status().refusals()).hasSize(lost);
+    }
+
     @Test
     void statusNamesAGapUntilThePromotion() {
         var _ = rounds();
@@ -285,19 +375,6 @@ class PairRacesTest {
             var _ = rounds();
         }
         assertThat(west.director.status().topics().getFirst().problem()).isEmpty();
-    }
-
-    @Test
-    void probesTheWayBackAfterTheFirstCutThenRegularlyAndLaterAfterAFailure() {
-        assertThat(round()).noneMatch(Step.Probe.class::isInstance);
-        assertThat(rounds()).anyMatch(Step.Probe.class::isInstance);
-        pair.isOneWay = true;
-        for (long intervalMs : List.of(15_000L, 20_000L)) {
-            pair.nowMs += intervalMs - 1;
-            assertThat(rounds()).noneMatch(Step.Probe.class::isInstance);
-            pair.nowMs++;
-            assertThat(rounds()).anyMatch(Step.Probe.class::isInstance);
-        }
     }
 
     @Test

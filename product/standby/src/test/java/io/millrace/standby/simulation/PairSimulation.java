@@ -232,6 +232,8 @@ final class PairSimulation {
         ModelLog log = cluster.log(partition);
         if (cluster.mark(partition.topic()).isCopy()) {
             tryOut(cluster, group, partition);
+        } else if (random.nextInt(16) == 0 && cluster.link().isEmpty()) {
+            commitForTheFirstTime(cluster, partition);
         } else if (random.nextInt(12) == 0 && cluster.link().isEmpty()) {
             cluster.disk.groups.remove(group);
             cluster.disk.received.remove(group);
@@ -253,6 +255,28 @@ final class PairSimulation {
                             finishesLast
                                     ? List.of(new StateBatch(last, last, StateBatch.ACKNOWLEDGED, (short) 1))
                                     : List.of()));
+        }
+    }
+
+    /** A group lives for two rounds of the standby, in which no record arrives there. It is then deleted, or lost with the disks. */
+    private void commitForTheFirstTime(ModelCluster primary, TopicPartition partition) {
+        ModelCluster standby = primary.other();
+        ModelDisk older = primary.disk.copy();
+        String group = "new" + pair.nextId();
+        if (!pair.reaches(standby) || !primary.commit(group, partition, new GroupProgress.Position(0, "", List.of()))) {
+            return;
+        }
+        pair.trace(() -> group + " commits in " + partition + " of " + primary);
+        standby.director.finishRound();
+        standby.director.finishRound();
+        pair.checks.roundAfterFirstCommit(standby, group, partition);
+        if (hasOlderDisks && standby.disk.groups.containsKey(group) && random.nextInt(4) == 0) {
+            pair.trace(() -> primary + " starts from disks that lack " + group);
+            pair.startFromOlderDisks(primary, older);
+            PairInvariant.NO_GROUP_SKIPS.require(
+                    pair.hasLostHistory(standby), () -> standby + " does not notice the loss of " + group);
+        } else {
+            primary.disk.groups.remove(group);
         }
     }
 

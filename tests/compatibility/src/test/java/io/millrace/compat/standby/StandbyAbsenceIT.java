@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
@@ -18,7 +19,9 @@ import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -381,6 +384,118 @@ class StandbyAbsenceIT {
                     .untilAsserted(() -> assertThat(standby.read("harmless")).endsWith("last"));
 
             staysStopped(primary, standby);
+        }
+    }
+
+    @Test
+    void noticesTombstonesThatAnEarlierFileOfThePrimaryHasLetExpire() {
+        String key = "log.cleaner.delete.retention.ms";
+        try (var primary = Region.single("absence-primary", Map.of("log.cleaner.backoff.ms", "200"));
+                var standby = Region.single("absence-standby")) {
+            primary.millrace(
+                            "topic",
+                            "create",
+                            "table",
+                            "-p",
+                            "1",
+                            "-c",
+                            "cleanup.policy=compact",
+                            "-c",
+                            "segment.ms=100",
+                            "-c",
+                            "min.cleanable.dirty.ratio=0")
+                    .assertSucceeded();
+            try (var producer = primary.clients().producer()) {
+                List.of("deleted", "kept")
+                        .forEach(name -> assertThat(producer.send(new ProducerRecord<>("table", name, "value")))
+                                .succeedsWithin(Region.LIMIT));
+            }
+            standby.follow(primary);
+            standby.awaitCut();
+
+            standby.kill();
+            restartWith(primary, key, "100");
+            try (var producer = primary.clients().producer()) {
+                var _ = producer.send(new ProducerRecord<>("table", "deleted", null));
+                Awaitility.await("the end of the tombstone")
+                        .atMost(Region.LIMIT)
+                        .untilAsserted(() -> {
+                            assertThat(producer.send(new ProducerRecord<>("table", "other", "value")))
+                                    .succeedsWithin(Region.LIMIT);
+                            assertThat(primary.clients().readAll("table", 1))
+                                    .extracting(ConsumerRecord::key)
+                                    .doesNotContain("deleted");
+                        });
+            }
+            restartWith(primary, key, "86400000");
+            standby.startAgain();
+
+            standby.awaitStatus("this copy may have keys that are deleted");
+        }
+    }
+
+    private static void restartWith(Region region, String key, String value) {
+        region.kill();
+        region.cluster().broker(0).set(key, value);
+        region.startAgain();
+    }
+
+    @Test
+    void switchBackWaitsForAPurgedTopicWithASizeLimitAndTheDrillNoticesALostPrimaryAtOnce() {
+        try (var east = Region.single("absence-east");
+                var west = Region.single("absence-west")) {
+            east.millrace("topic", "create", "orders", "-p", "1", "-c", "retention.bytes=1000000000")
+                    .assertSucceeded();
+            east.write("orders", List.of("a", "b"));
+            west.follow(east);
+            west.awaitCut();
+            east.millrace("topic", "purge", "orders").assertSucceeded();
+            west.millrace("standby", "promote").assertSucceeded();
+
+            east.awaitStatus("This cluster has deleted the offsets 0 to 1");
+            assertThat(east.millrace("standby", "promote", "--dry-run")
+                            .assertFailed()
+                            .out())
+                    .contains("would lose records")
+                    .doesNotContain("could not follow");
+            west.kill();
+            assertThat(east.millrace("standby", "promote", "--dry-run")
+                            .assertFailed()
+                            .out())
+                    .contains("could not follow");
+        }
+    }
+
+    @Test
+    void groupThatBeginsWhileNoCutIsPossibleSkipsNothingAfterAFailover() {
+        try (var primary = Region.single("absence-primary");
+                var standby = Region.single("absence-standby");
+                Admin there = primary.clients().admin();
+                Admin here = standby.clients().admin()) {
+            var orders = new TopicPartition("orders", 0);
+            primary.write("orders", List.of("a"));
+            done(there.alterConsumerGroupOffsets("early", Map.of(orders, new OffsetAndMetadata(1)))
+                    .all());
+            standby.follow(primary);
+            standby.holdUpCuts(primary, "absence-primary", Map.of());
+
+            done(there.alterConsumerGroupOffsets("late", Map.of(orders, new OffsetAndMetadata(1)))
+                    .all());
+            done(there.alterShareGroupOffsets("queue", Map.of(orders, 1L)).all());
+            primary.write("orders", List.of("b"));
+            Awaitility.await().atMost(Region.LIMIT).ignoreExceptions().untilAsserted(() -> {
+                assertThat(standby.read("orders")).containsExactly("a", "b");
+                assertThat(done(here.listGroups().all()))
+                        .extracting(GroupListing::groupId)
+                        .contains("late", "queue");
+            });
+            primary.kill();
+            standby.millrace("standby", "promote", "--force").assertSucceeded();
+
+            assertThat(done(here.listConsumerGroupOffsets("late").partitionsToOffsetAndMetadata()))
+                    .extractingByKey(orders)
+                    .extracting(OffsetAndMetadata::offset)
+                    .isEqualTo(0L);
         }
     }
 

@@ -40,7 +40,10 @@ class StandbyWayBackIT {
                     .contains("Broker 0 of the primary", inside, "--one-way", "Nothing was changed");
             assertThat(millrace(west, standby, "standby status").out()).contains("no standby");
             millrace(west, standby, create + " --one-way").assertSucceeded();
-            awaitDrill(west, standby, "The primary could not follow");
+            assertThat(millrace(west, standby, "standby promote --dry-run")
+                            .assertFailed()
+                            .out())
+                    .contains("The primary could not follow");
             millrace(west, standby, "standby promote").assertFailed();
 
             standby.set("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,EXTERNAL:PLAINTEXT");
@@ -49,7 +52,7 @@ class StandbyWayBackIT {
                     "PLAINTEXT://" + standby.bootstrap() + ",EXTERNAL://" + outside,
                     "PLAINTEXT://" + inside + ",EXTERNAL://" + outside);
             assertThat(millrace(west, standby, create).assertSucceeded().out()).contains(outside);
-            awaitDrill(west, standby, "passes all checks");
+            awaitDrill(west, standby);
             assertThat(millrace(west, standby, "standby promote")
                             .assertSucceeded()
                             .out())
@@ -67,11 +70,11 @@ class StandbyWayBackIT {
         return new Host("127.0.0.1", List.of("env", "JAVA_TOOL_OPTIONS=-Djdk.net.hosts.file=" + hosts));
     }
 
-    private static void awaitDrill(Host region, StartedBroker standby, String result) {
+    private static void awaitDrill(Host region, StartedBroker standby) {
         Awaitility.await().atMost(Region.LIMIT).pollInSameThread().untilAsserted(() -> {
             String drill =
                     millrace(region, standby, "standby promote --dry-run").out();
-            assertThat(drill).contains(result);
+            assertThat(drill).contains("passes all checks");
         });
     }
 

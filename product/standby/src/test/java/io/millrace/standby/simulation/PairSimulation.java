@@ -63,7 +63,7 @@ final class PairSimulation {
         this.hasEpochs = random.nextInt(8) > 0;
         this.pair = new SimulatedPair(bug, hasEpochs ? FeatureLevel.TYPED_STATE : FeatureLevel.OLDEST, trace);
         this.included = random.nextInt(4) == 0 ? List.of("t.*") : List.of();
-        this.hasOlderDisks = random.nextInt(4) == 0;
+        this.hasOlderDisks = random.nextInt(4) == 0 || bug == PairBug.RISK_IS_NOT_MEASURED_AFTER_OLDER_DISKS;
         this.unrest = 1 + random.nextInt(5);
         pair.isOneWay = random.nextInt(16) == 0;
     }
@@ -275,9 +275,23 @@ final class PairSimulation {
             pair.startFromOlderDisks(primary, older);
             PairInvariant.NO_GROUP_SKIPS.require(
                     pair.hasLostHistory(standby), () -> standby + " does not notice the loss of " + group);
+            if (random.nextBoolean()) {
+                failOverAfterMoreRecords(primary, standby);
+            }
         } else {
             primary.disk.groups.remove(group);
         }
+    }
+
+    /** The operator follows the advice of a link that has stopped, while the producers of the primary go on. */
+    private void failOverAfterMoreRecords(ModelCluster primary, ModelCluster standby) {
+        IntStream.range(0, 10).forEach(_ -> produce(primary));
+        primary.writeMarkers(Integer.MAX_VALUE);
+        standby.copyAllRecords();
+        standby.director.finishRound();
+        standby.director.finishRound();
+        pair.trace(() -> "promote " + standby + " by force");
+        pair.promote(standby, new PromoteStandbyCall.Request(true));
     }
 
     /** Somebody runs a group of the primary in the standby for a while. */

@@ -16,6 +16,7 @@ import com.google.protobuf.StructProto;
 import com.google.protobuf.TimestampProto;
 import com.google.protobuf.TypeProto;
 import com.google.protobuf.WrappersProto;
+import com.google.protobuf.compiler.PluginProtos;
 import com.google.type.CalendarPeriodProto;
 import com.google.type.ColorProto;
 import com.google.type.DateProto;
@@ -59,8 +60,38 @@ final class BuiltInFiles {
             message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }
             """;
 
+    /** protobuf-java has only the features of Java. These declarations have the names and numbers of the other languages' features. */
+    private static final String CPP_FEATURES = features("CppFeatures cpp = 1000", """
+            message CppFeatures {
+              enum StringType { STRING_TYPE_UNKNOWN = 0; VIEW = 1; CORD = 2; STRING = 3; }
+              optional bool legacy_closed_enum = 1;
+              optional StringType string_type = 2;
+              optional bool enum_name_uses_string_view = 3;
+            }
+            """);
+
+    private static final String GO_FEATURES = features("GoFeatures go = 1002", """
+            message GoFeatures {
+              enum APILevel { API_LEVEL_UNSPECIFIED = 0; API_OPEN = 1; API_HYBRID = 2; API_OPAQUE = 3; }
+              enum StripEnumPrefix {
+                STRIP_ENUM_PREFIX_UNSPECIFIED = 0;
+                STRIP_ENUM_PREFIX_KEEP = 1;
+                STRIP_ENUM_PREFIX_GENERATE_BOTH = 2;
+                STRIP_ENUM_PREFIX_STRIP = 3;
+              }
+              optional bool legacy_unmarshal_json_enum = 1;
+              optional APILevel api_level = 2;
+              optional StripEnumPrefix strip_enum_prefix = 3;
+            }
+            """);
+
+    private static final String CSHARP_FEATURES = features("CSharpFeatures csharp = 1004", "message CSharpFeatures {}");
+
     /** The Python client has the decimal in "types", the others have it in "type". */
     private static final Map<String, String> SOURCES = Map.of(
+            "google/protobuf/cpp_features.proto", CPP_FEATURES,
+            "google/protobuf/c_sharp_features.proto", CSHARP_FEATURES,
+            "google/protobuf/go_features.proto", GO_FEATURES,
             "confluent/meta.proto", META,
             "confluent/type/decimal.proto", DECIMAL,
             "confluent/types/decimal.proto", DECIMAL);
@@ -68,6 +99,7 @@ final class BuiltInFiles {
     static final Map<String, Supplier<FileDescriptor>> COMPILED = Map.ofEntries(
             entry("google/protobuf/any.proto", AnyProto::getDescriptor),
             entry("google/protobuf/api.proto", ApiProto::getDescriptor),
+            entry("google/protobuf/compiler/plugin.proto", PluginProtos::getDescriptor),
             entry("google/protobuf/descriptor.proto", DescriptorProtos::getDescriptor),
             entry("google/protobuf/duration.proto", DurationProto::getDescriptor),
             entry("google/protobuf/empty.proto", EmptyProto::getDescriptor),
@@ -99,6 +131,15 @@ final class BuiltInFiles {
     private static final Map<String, FileDescriptor> PARSED = new ConcurrentHashMap<>();
 
     private BuiltInFiles() {}
+
+    private static String features(String extension, String messages) {
+        return """
+                syntax = "proto2";
+                package pb;
+                import "google/protobuf/descriptor.proto";
+                extend google.protobuf.FeatureSet { optional %s; }
+                """.formatted(extension) + messages;
+    }
 
     static boolean contains(String path) {
         return COMPILED.containsKey(path) || SOURCES.containsKey(path);

@@ -2,12 +2,14 @@ package io.millrace.formats.protobuf;
 
 import com.google.protobuf.DescriptorProtos.UninterpretedOption;
 import com.google.protobuf.DescriptorProtos.UninterpretedOption.NamePart;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
+import com.google.protobuf.TypeRegistry;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.SchemaLimits;
 import java.util.ArrayList;
@@ -15,6 +17,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -25,23 +31,35 @@ import org.jspecify.annotations.Nullable;
  */
 final class Options {
     private static final int UNINTERPRETED = 999;
+    private static final String FEATURES = "features";
+    private static final Pattern LANGUAGE_FEATURES =
+            Pattern.compile("\\[[^\\[\\]]*+]:? ?(\\{[^{}]*+}|<[^<>]*+>|[\\w.-]++) ?[,;]?");
+    /** Strings are matched only to skip them. Group 1 is the name of an extension, or of the type in an Any. */
+    private static final Pattern NAME_IN_VALUE =
+            Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^'\\\\]++|\\\\.)*+'|\\[ ([\\w./ ]+) ](?=:| \\{| <)");
 
     private final ExtensionRegistry extensions;
+    private final Function<String, @Nullable Descriptor> messageOfUrl;
 
-    Options(ExtensionRegistry extensions) {
+    Options(Declarations declarations) {
+        this(declarations.extensions(), declarations::messageOfUrl);
+    }
+
+    private Options(ExtensionRegistry extensions, Function<String, @Nullable Descriptor> messageOfUrl) {
         this.extensions = extensions;
+        this.messageOfUrl = messageOfUrl;
     }
 
     /** Also interprets Confluent's options in a file that does not import them, such as those that Confluent's converter writes. */
-    static Options withMeta(ExtensionRegistry declared) {
-        if (declared.findImmutableExtensionByName("confluent.field_meta") != null) {
+    static Options withMeta(Declarations declared) {
+        if (declared.extensions().findImmutableExtensionByName("confluent.field_meta") != null) {
             return new Options(declared);
         }
         ExtensionRegistry meta = ExtensionRegistry.newInstance();
         Objects.requireNonNull(BuiltInFiles.find("confluent/meta.proto"))
                 .getExtensions()
                 .forEach(option -> meta.add(option, DynamicMessage.getDefaultInstance(option.getMessageType())));
-        return new Options(meta);
+        return new Options(meta, declared::messageOfUrl);
     }
 
     /** Sets a standard option, which linking may need. Keeps any other one for later. */
@@ -54,13 +72,35 @@ final class Options {
                 && options.getDescriptorForType()
                                 .findFieldByName(option.getName(0).getNamePart())
                         != null;
+        boolean hasLanguageFeatures = hasLanguageFeatures(option);
         if (isStandard) {
             List<String> path =
                     option.getNameList().stream().map(NamePart::getNamePart).toList();
-            set(option, path, options, ExtensionRegistry.getEmptyRegistry());
-        } else {
+            String value = option.getIdentifierValue();
+            new Options(ExtensionRegistry.getEmptyRegistry(), _ -> null)
+                    .set(
+                            option,
+                            path,
+                            hasLanguageFeatures
+                                    ? LANGUAGE_FEATURES.matcher(value).replaceAll("")
+                                    : value,
+                            "",
+                            options);
+        }
+        if (!isStandard || hasLanguageFeatures) {
             options.addRepeatedField(options.getDescriptorForType().findFieldByNumber(UNINTERPRETED), option);
         }
+    }
+
+    static boolean isFeatures(NamePart first) {
+        return !first.getIsExtension() && first.getNamePart().equals(FEATURES);
+    }
+
+    /** In {@code features = { enum_type: CLOSED [pb.java] { ... } }}, linking needs one part, and the other part needs the imports. */
+    private static boolean hasLanguageFeatures(UninterpretedOption option) {
+        return option.getNameCount() == 1
+                && isFeatures(option.getName(0))
+                && option.getIdentifierValue().contains("[");
     }
 
     /** The options as clients expect them in a descriptor: without the uninterpreted ones. */
@@ -97,27 +137,22 @@ final class Options {
             return printed;
         }
         List<String> undeclared = new ArrayList<>();
-        interpret(options, scope, undeclared).getAllFields().forEach((field, value) -> {
-            if (field.getName().equals("features") && !field.isExtension() && hasOnlyScalars((Message) value)) {
-                ((Message) value)
-                        .getAllFields()
-                        .forEach((feature, setting) -> print("features.", feature, setting, printed));
-            } else {
-                print("", field, value, printed);
-            }
-        });
+        interpret(options, scope, undeclared)
+                .getAllFields()
+                .forEach((field, value) -> print("", field, value, printed));
         printed.addAll(undeclared);
         return printed;
     }
 
-    private static boolean hasOnlyScalars(Message message) {
-        return message.getAllFields().values().stream().noneMatch(Message.class::isInstance);
-    }
-
+    /** Each feature is an option of its own, such as {@code features.(pb.java).utf8_validation = VERIFY}. */
     private static void print(String prefix, FieldDescriptor field, Object value, List<String> printed) {
-        String name = field.isExtension() ? "(" + field.getFullName() + ")" : field.getName();
+        String name = prefix + (field.isExtension() ? "(" + field.getFullName() + ")" : field.getName());
+        if (value instanceof Message features && (name.equals(FEATURES) || !prefix.isEmpty())) {
+            features.getAllFields().forEach((feature, setting) -> print(name + ".", feature, setting, printed));
+            return;
+        }
         for (Object element : value instanceof List<?> list ? list : List.of(value)) {
-            printed.add(prefix + name + " = " + Literals.of(field, element));
+            printed.add(name + " = " + Literals.of(field, element));
         }
     }
 
@@ -135,7 +170,7 @@ final class Options {
             if (path == null) {
                 undeclared.add(name(option) + " = " + option.getIdentifierValue());
             } else {
-                set(option, path, result, extensions);
+                set(option, path, option.getIdentifierValue(), scope, result);
             }
         }
         return withoutUnknownFields(result.buildPartial());
@@ -162,10 +197,7 @@ final class Options {
         List<String> path = new ArrayList<>();
         for (NamePart part : option.getNameList()) {
             if (part.getIsExtension()) {
-                String fullName = Names.candidates(scope, part.getNamePart()).stream()
-                        .filter(name -> extensions.findImmutableExtensionByName(name) != null)
-                        .findFirst()
-                        .orElse(null);
+                String fullName = extensionName(scope, part.getNamePart()).orElse(null);
                 if (fullName == null) {
                     return null;
                 }
@@ -174,16 +206,36 @@ final class Options {
                 path.add(part.getNamePart());
             }
         }
-        return option.getNameList().stream().anyMatch(NamePart::getIsExtension) ? path : null;
+        return option.getNameList().stream().anyMatch(NamePart::getIsExtension) || hasLanguageFeatures(option)
+                ? path
+                : null;
     }
 
-    private static void set(
-            UninterpretedOption option, List<String> path, Message.Builder options, ExtensionRegistry extensions)
+    private Optional<String> extensionName(String scope, String name) {
+        return Names.candidates(scope, name).stream()
+                .filter(candidate -> extensions.findImmutableExtensionByName(candidate) != null)
+                .findFirst();
+    }
+
+    private void set(UninterpretedOption option, List<String> path, String value, String scope, Message.Builder options)
             throws InvalidSchemaException {
-        String text = String.join(" { ", path) + ": " + option.getIdentifierValue() + " }".repeat(path.size() - 1);
+        TypeRegistry.Builder types = TypeRegistry.newBuilder();
+        // Unlike protoc, the text format needs the full name of an extension, and the types that are packed in an Any.
+        String resolved = NAME_IN_VALUE.matcher(value).replaceAll(match -> {
+            if (match.group(1) == null) {
+                return Matcher.quoteReplacement(match.group());
+            }
+            String name = match.group(1).replace(" ", "");
+            Optional.of(name).filter(url -> url.contains("/")).map(messageOfUrl).ifPresent(types::add);
+            return "[" + extensionName(scope, name).orElse(name) + "]";
+        });
+        String text = String.join(" { ", path) + ": " + resolved + " }".repeat(path.size() - 1);
         Message.Builder single = options.getDefaultInstanceForType().newBuilderForType();
         try {
-            TextFormat.merge(text, extensions, single);
+            TextFormat.Parser.newBuilder()
+                    .setTypeRegistry(types.build())
+                    .build()
+                    .merge(text, extensions, single);
         } catch (TextFormat.ParseException e) {
             throw new InvalidSchemaException(
                     "The option " + name(option) + " is invalid: "

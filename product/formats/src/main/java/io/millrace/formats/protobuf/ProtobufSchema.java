@@ -244,7 +244,7 @@ public final class ProtobufSchema implements ParsedSchema {
     public String serialized() {
         try {
             return Base64.getEncoder()
-                    .encodeToString(DescriptorWriter.write(file, new Options(declarations.extensions()))
+                    .encodeToString(DescriptorWriter.write(file, new Options(declarations))
                             .toByteArray());
         } catch (InvalidSchemaException e) {
             throw new IllegalStateException("A schema with a canonical text has no descriptor", e);
@@ -385,12 +385,12 @@ public final class ProtobufSchema implements ParsedSchema {
 
     /** The {@code params} of a message's option {@code confluent.message_meta}. */
     public Map<String, String> metaParameters(Descriptor message) {
-        return Options.withMeta(declarations.extensions()).metaParameters(message.getOptions(), message.getFullName());
+        return Options.withMeta(declarations).metaParameters(message.getOptions(), message.getFullName());
     }
 
     /** The {@code params} of a field's option {@code confluent.field_meta}. */
     public Map<String, String> metaParameters(FieldDescriptor field) {
-        return Options.withMeta(declarations.extensions()).metaParameters(field.getOptions(), field.getFullName());
+        return Options.withMeta(declarations).metaParameters(field.getOptions(), field.getFullName());
     }
 
     public Descriptor message(List<Integer> indexes) throws SchemaMismatchException {

@@ -264,7 +264,8 @@ final class SourceParser {
         return field;
     }
 
-    private static DescriptorProto.Builder mapEntry(FieldElement field) {
+    /** As in protoc, the key and the value get the features of their map. */
+    private DescriptorProto.Builder mapEntry(FieldElement field) throws InvalidSchemaException {
         String type = field.getType();
         int comma = type.indexOf(',');
         var entry = DescriptorProto.newBuilder()
@@ -273,6 +274,13 @@ final class SourceParser {
                 .addField(typed(
                         "value", 2, type.substring(comma + 1, type.length() - 1).strip()));
         entry.getOptionsBuilder().setMapEntry(true);
+        List<OptionElement> features = field.getOptions().stream()
+                .filter(option ->
+                        Options.isFeatures(source.optionName(option.getName()).getFirst()))
+                .toList();
+        for (FieldDescriptorProto.Builder part : entry.getFieldBuilderList()) {
+            options(features, part::getOptionsBuilder);
+        }
         return entry;
     }
 
@@ -329,27 +337,16 @@ final class SourceParser {
     /** @param target creates the options, so that a declaration without any has none */
     private void options(List<OptionElement> elements, Supplier<Message.Builder> target) throws InvalidSchemaException {
         for (OptionElement element : elements) {
-            var option = UninterpretedOption.newBuilder();
-            OptionElement part = element;
-            addName(part, option);
-            while (part.getValue() instanceof OptionElement inner) {
-                part = inner;
-                addName(part, option);
-            }
-            String value = part.getValue().toString();
-            option.setIdentifierValue(
-                    part.getKind() == OptionElement.Kind.STRING
-                            ? Literals.quoted(bytes(value))
-                            : source.literal(value));
-            Options.add(option.build(), target.get());
-        }
-    }
-
-    private static void addName(OptionElement part, UninterpretedOption.Builder option) {
-        for (String name : part.isParenthesized()
-                ? new String[] {part.getName()}
-                : part.getName().split("\\.", -1)) {
-            option.addNameBuilder().setNamePart(name).setIsExtension(part.isParenthesized());
+            String value = element.getValue().toString();
+            Options.add(
+                    UninterpretedOption.newBuilder()
+                            .addAllName(source.optionName(element.getName()))
+                            .setIdentifierValue(
+                                    element.getKind() == OptionElement.Kind.STRING
+                                            ? Literals.quoted(bytes(value))
+                                            : source.literal(value))
+                            .build(),
+                    target.get());
         }
     }
 

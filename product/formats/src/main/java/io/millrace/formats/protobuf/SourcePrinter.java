@@ -55,7 +55,7 @@ final class SourcePrinter {
     private SourcePrinter(FileDescriptor file, Declarations declarations, Style style, MapEntries entries) {
         this.file = file;
         this.declarations = declarations;
-        this.options = new Options(declarations.extensions());
+        this.options = new Options(declarations);
         this.style = style;
         this.entries = entries;
         this.shifted =

@@ -1,15 +1,18 @@
 package io.millrace.formats.protobuf;
 
+import com.google.protobuf.DescriptorProtos.UninterpretedOption.NamePart;
 import com.google.protobuf.TextFormat;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.SchemaLimits;
 import java.math.BigInteger;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -17,9 +20,11 @@ import java.util.regex.Pattern;
  * protoc accepts and Wire does not:
  *
  * <ul>
- *   <li>Comments and empty statements are removed, and integers are decimal.
+ *   <li>Comments and empty statements are removed, and integers are decimal. Names and negative numbers have no white space.
  *   <li>Strings are escaped, so that each of their characters stands for one byte.
  *   <li>The value of an option in braces or brackets is replaced by a name for {@link #literal}.
+ *   <li>The name of an option with parentheses, such as {@code features.(pb.java).utf8_validation}, is replaced by a word for
+ *       {@link #optionName}.
  *   <li>Edition 2023 is declared as proto3, which has nearly the same grammar.
  * </ul>
  */
@@ -30,14 +35,19 @@ final class SourceText {
     private static final int BLOCKS_MAX = 10_000;
 
     private static final String PLACEHOLDER = "__literal.";
+    private static final String NAME_PLACEHOLDER = "__name.";
+    private static final Pattern NAME_PART = Pattern.compile("\\((\\.?\\w[\\w.]*)\\)|(\\w+)");
     private static final Pattern HEXADECIMAL = Pattern.compile("0[xX][0-9a-fA-F]{1,16}");
     private static final Pattern OCTAL = Pattern.compile("0[0-7]{1,22}");
     private static final String SYMBOLS = "{}[]<>()=;,:-/";
     private static final Set<String> STATEMENT_ENDS = Set.of(";", "{", "}");
+    /** A dot after these words begins a full name. */
+    private static final Set<String> BEFORE_NAMES = Set.of("optional", "required", "repeated", "stream", "extend");
 
     private final String source;
     private final StringBuilder prepared = new StringBuilder();
     private final List<String> literals = new ArrayList<>();
+    private final List<List<NamePart>> names = new ArrayList<>();
     /** The first word of each open block. */
     private final Deque<String> blocks = new ArrayDeque<>();
 
@@ -46,14 +56,25 @@ final class SourceText {
     private int depth;
     private int blockCount;
     private boolean isEdition;
+    /** Whether the position is between the brackets of a list of options. */
+    private boolean isInOptions;
 
     SourceText(String source) throws InvalidSchemaException {
         this.source = source;
         String previous = ";";
         String keyword = "";
+        boolean followsOption = false;
         for (String token = next(); !token.isEmpty(); token = next()) {
             boolean startsStatement = STATEMENT_ENDS.contains(previous);
             keyword = startsStatement ? token : keyword;
+            boolean startsName = isInOptions ? previous.equals("[") || previous.equals(",") : followsOption;
+            followsOption = startsStatement && token.equals("option");
+            if (startsName && !token.equals("=") && !token.equals("]")) {
+                String name = readOptionName(token);
+                prepared.append(name).append(" =");
+                previous = "=";
+                continue;
+            }
             String rewritten = token.equals(";") && startsStatement ? "" : rewrite(token, previous, keyword);
             prepared.append(rewritten);
             previous = rewritten.startsWith(PLACEHOLDER) ? rewritten : token;
@@ -83,6 +104,53 @@ final class SourceText {
                 : word;
     }
 
+    /** The parts of the name of an option, given the word that Wire has read for it. */
+    List<NamePart> optionName(String word) {
+        return word.startsWith(NAME_PLACEHOLDER)
+                ? names.get(Integer.parseInt(word.substring(NAME_PLACEHOLDER.length())))
+                : Arrays.stream(word.split("\\.", -1))
+                        .map(part -> namePart(part, false))
+                        .toList();
+    }
+
+    private static NamePart namePart(String name, boolean isExtension) {
+        return NamePart.newBuilder()
+                .setNamePart(name)
+                .setIsExtension(isExtension)
+                .build();
+    }
+
+    /** Reads up to and including the equals sign, and returns one word for Wire. */
+    private String readOptionName(String first) throws InvalidSchemaException {
+        var name = new StringBuilder();
+        for (String token = first; !token.equals("="); token = next()) {
+            boolean joinsWords =
+                    !name.isEmpty() && !token.isEmpty() && areTwoWords(name.charAt(name.length() - 1), token.charAt(0));
+            if (token.isEmpty() || joinsWords || !(isWordPart(token.charAt(0)) || "()".contains(token))) {
+                throw error("expected '=' after the name of an option");
+            }
+            name.append(token);
+        }
+        if (name.indexOf("(") < 0 && name.indexOf(NAME_PLACEHOLDER) != 0) {
+            return name.toString(); // Wire has to see "default" and "json_name"
+        }
+        List<NamePart> parts = new ArrayList<>();
+        Matcher part = NAME_PART.matcher(name);
+        for (int start = 0; start <= name.length(); start = part.end() + 1) {
+            if (!part.region(start, name.length()).lookingAt()
+                    || (part.end() < name.length() && name.charAt(part.end()) != '.')) {
+                throw error("the name of an option must look like features.(pb.java).utf8_validation");
+            }
+            parts.add(part.group(1) == null ? namePart(part.group(), false) : namePart(part.group(1), true));
+        }
+        names.add(parts);
+        return NAME_PLACEHOLDER + (names.size() - 1);
+    }
+
+    private static boolean areTwoWords(char left, char right) {
+        return isWordPart(left) && isWordPart(right) && left != '.' && right != '.';
+    }
+
     private String rewrite(String token, String previous, String keyword) throws InvalidSchemaException {
         if (previous.equals("=") && (token.equals("{") || token.equals("["))) {
             literals.add(readLiteral(token));
@@ -92,6 +160,8 @@ final class SourceText {
             openBlock(keyword);
         } else if (token.equals("}")) {
             blocks.poll();
+        } else if (token.equals("[") || token.equals("]")) {
+            isInOptions = token.equals("[");
         }
         if (keyword.equals("edition") && blocks.isEmpty()) {
             return rewriteEdition(token);
@@ -99,10 +169,40 @@ final class SourceText {
         if (isString(token)) {
             return escaped(token);
         }
+        if (token.equals("-")) {
+            String number = next();
+            if (number.isEmpty() || !isWordPart(number.charAt(0))) {
+                throw error("expected a number after '-'");
+            }
+            return "-" + decimal(number);
+        }
         boolean isReservedName = keyword.equals("reserved")
                 && (previous.equals("reserved") || previous.equals(","))
                 && Character.isJavaIdentifierStart(token.charAt(0));
-        return isEdition && isReservedName ? '"' + token + '"' : decimal(token);
+        return isEdition && isReservedName ? '"' + token + '"' : decimal(wholeName(token));
+    }
+
+    /** Adds the further parts of a name that has white space beside its dots, as long names have at the end of a line. */
+    private String wholeName(String first) throws InvalidSchemaException {
+        if (!isWordPart(first.charAt(0)) || Character.isDigit(first.charAt(0)) || BEFORE_NAMES.contains(first)) {
+            return first;
+        }
+        var name = new StringBuilder(first);
+        while (true) {
+            int start = position;
+            int startLine = line;
+            int length = prepared.length();
+            skipSpaceAndComments();
+            if (position == source.length()
+                    || !isWordPart(source.charAt(position))
+                    || areTwoWords(name.charAt(name.length() - 1), source.charAt(position))) {
+                position = start;
+                line = startLine;
+                prepared.setLength(length);
+                return name.toString();
+            }
+            name.append(next());
+        }
     }
 
     private void openBlock(String keyword) throws InvalidSchemaException {

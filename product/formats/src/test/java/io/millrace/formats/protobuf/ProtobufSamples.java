@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 
-/** Sample schemas. Each {@code .base64} file is what the Python client sends for the {@code .proto} file, compiled by protoc 34. */
+/** Sample schemas. Each {@code .base64} file is what the Python client sends for the {@code .proto} file, compiled by protoc 34. {@code features.base64} is the descriptor that protoc 35 writes. */
 final class ProtobufSamples {
     static final String PROTO3 = "syntax = \"proto3\"; ";
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ProtobufSchemaTest {
     @ParameterizedTest
-    @ValueSource(strings = {"order", "legacy", "edition"})
+    @ValueSource(strings = {"order", "legacy", "edition", "features"})
     void sourceAndDescriptorAreTheSameSchema(String name) throws Exception {
         ParsedSchema source = sample(name + ".proto");
         ParsedSchema compiled = sample(name + ".base64");
@@ -61,6 +61,39 @@ class ProtobufSchemaTest {
         assertThat(ours.getEnumTypeList()).isEqualTo(expected.getEnumTypeList());
         assertThat(ours.getDependencyList()).isEqualTo(expected.getDependencyList());
         assertThat(ours.getName()).isEqualTo("default");
+    }
+
+    @Test
+    void keepsTheFeaturesOfLanguagesAsProtocDoes() throws Exception {
+        ParsedSchema schema = sample("features.proto");
+        FileDescriptorProto ours = descriptor(schema.serialized());
+        FileDescriptorProto expected = descriptor(resource("features.base64"));
+
+        assertThat(ours.getOptions()).isEqualTo(expected.getOptions());
+        assertThat(ours.getMessageTypeList()).isEqualTo(expected.getMessageTypeList());
+        assertThat(ours.getEnumTypeList()).isEqualTo(expected.getEnumTypeList());
+        assertThat(schema.canonical())
+                .contains("option features.(pb.go).api_level = API_HYBRID;")
+                .contains("[features.field_presence = IMPLICIT, features.(pb.cpp).string_type = CORD]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            option features.(pb.java).no_such = true;           | The option features.(pb.java).no_such is invalid
+            option features.(pb.java).utf8_validation = MAYBE;  | MAYBE
+            option features = { [pb.nobody] { a: 1 } };         | The option features is invalid
+            option features.(pb.java.utf8_validation = VERIFY;  | Line 2: the name of an option must look like
+            option features.(pb.java) utf8_validation = VERIFY; | Line 2: the name of an option must look like
+            option features.(pb.java).utf8_validation;          | Line 2: expected '=' after the name of an option
+            option features                                     | Line 2: expected '=' after the name of an option
+            message M { int32 a = 1 [default = -]; }            | Line 2: expected a number after '-'
+            """)
+    void rejectsInvalidFeatures(String statement, String reason) {
+        String head = "edition = \"2023\"; import \"google/protobuf/java_features.proto\";\n";
+
+        assertThatThrownBy(() -> parse(head + statement))
+                .isInstanceOf(InvalidSchemaException.class)
+                .hasMessageContaining(reason);
     }
 
     private static void addJsonNames(DescriptorProto.Builder message) {

@@ -9,6 +9,7 @@ import io.millrace.client.ClusterAdmin;
 import io.millrace.client.ResourceReader;
 import io.millrace.metadata.config.keys.BrokerRemoteKeys;
 import io.millrace.metadata.state.StoredTable;
+import io.millrace.remote.store.AwsEndpoint;
 import io.millrace.tables.catalog.ClusterCatalog;
 import io.millrace.tables.file.TableFiles;
 import java.io.UncheckedIOException;
@@ -122,9 +123,13 @@ final class TablePlaceOptions {
     }
 
     private StoredTable.Place withOptions(StoredTable.Place defaults) {
+        String server = endpoint.isEmpty() ? defaults.endpoint() : endpoint;
+        if (server.isEmpty() && defaults.location().startsWith("s3://")) {
+            server = AwsEndpoint.otherServer().orElse(""); // or readers and workers would look for the files at Amazon
+        }
         return new StoredTable.Place(
                 defaults.location(),
-                endpoint.isEmpty() ? defaults.endpoint() : endpoint,
+                server,
                 region.isEmpty() ? defaults.region() : region,
                 pathStyle == null ? defaults.pathStyle() || !endpoint.isEmpty() : pathStyle,
                 "");

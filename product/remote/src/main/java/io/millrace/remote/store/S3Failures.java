@@ -106,25 +106,25 @@ record S3Failures(StoreLocation location, String bucket) {
     }
 
     String noS3Server(String answer) {
-        return server() + " has answered with " + answer
-                + ". Check that remote.storage.s3.endpoint is the address of the S3 API, with the right scheme";
+        return server() + " has answered with " + answer + ". Check that " + endpointSetting()
+                + " is the address of the S3 API, with the right scheme";
     }
 
     private String connection(IOException failure) {
-        String check = location.endpoint().isPresent()
-                ? "Check the server and remote.storage.s3.endpoint"
+        String check = location.otherServer().isPresent()
+                ? "Check the server and " + endpointSetting()
                 : "Check the network and remote.storage.s3.region";
         return switch (failure) {
             case UnknownHostException _ ->
                 "the host " + failure.getMessage() + " is unknown. " + check
-                        + (location.endpoint().isPresent() && !location.pathStyle()
+                        + (location.otherServer().isPresent() && !location.pathStyle()
                                 ? ", or set remote.storage.s3.path.style=true"
                                 : "");
             case ConnectException _, NoRouteToHostException _, SocketTimeoutException _ ->
                 server() + " does not answer: " + failure.getMessage() + ". " + check;
             case SSLException _ ->
                 "TLS with " + server() + " has failed: " + failure.getMessage()
-                        + ". Check the scheme of remote.storage.s3.endpoint. A private certificate authority needs"
+                        + ". Check the scheme of " + endpointSetting() + ". A private certificate authority needs"
                         + " -Djavax.net.ssl.trustStore in MILLRACE_JAVA_OPTS";
             default -> "the connection to " + server() + " has failed: " + failure.getMessage();
         };
@@ -140,8 +140,14 @@ record S3Failures(StoreLocation location, String bucket) {
                 + " a role" + (failed.isEmpty() ? "" : ". " + failed);
     }
 
+    private String endpointSetting() {
+        return location.endpoint().isEmpty() && location.otherServer().isPresent()
+                ? "AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL or endpoint_url of the AWS profile"
+                : "remote.storage.s3.endpoint";
+    }
+
     private String server() {
-        return location.endpoint()
+        return location.otherServer()
                 .orElse("Amazon S3"
                         + location.region().map(region -> " in " + region).orElse(""));
     }

@@ -63,7 +63,7 @@ final class S3ObjectStore implements ObjectStore {
         this.failures = new S3Failures(location, bucket);
         this.timeout = timeout;
         this.keysPerRequest = keysPerRequest;
-        this.sendsChecksums = location.endpoint().isEmpty();
+        this.sendsChecksums = location.isAmazon();
         // The JDK keeps five idle connections to a server, and parallel downloads would open the others again and
         // again.
         System.getProperties().putIfAbsent("http.maxConnections", "128");

@@ -11,8 +11,24 @@ import java.util.Optional;
  *
  * @param url {@code s3://BUCKET[/PREFIX]} or {@code file:///DIRECTORY}, without a slash at its end
  * @param pathStyle whether S3 requests name the bucket in the path
+ * @param otherServer the server that gets the requests: the endpoint, or else one from the AWS environment. Empty for Amazon S3
  */
-public record StoreLocation(String url, Optional<String> endpoint, Optional<String> region, boolean pathStyle) {
+public record StoreLocation(
+        String url,
+        Optional<String> endpoint,
+        Optional<String> region,
+        boolean pathStyle,
+        Optional<String> otherServer) {
+
+    /** For a bucket without an endpoint, this reads the {@link AwsEndpoint AWS environment}. */
+    public StoreLocation(String url, Optional<String> endpoint, Optional<String> region, boolean pathStyle) {
+        this(
+                url,
+                endpoint,
+                region,
+                pathStyle,
+                url.startsWith(S3ObjectStore.SCHEME) ? endpoint.or(AwsEndpoint::otherServer) : endpoint);
+    }
 
     /**
      * Returns empty without {@code remote.storage.url}.
@@ -34,6 +50,10 @@ public record StoreLocation(String url, Optional<String> endpoint, Optional<Stri
 
     public boolean isDirectory() {
         return !url.startsWith(S3ObjectStore.SCHEME);
+    }
+
+    public boolean isAmazon() {
+        return !isDirectory() && otherServer.isEmpty();
     }
 
     /** Opens the store without contacting it. */

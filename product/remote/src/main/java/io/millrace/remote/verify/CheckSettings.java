@@ -18,6 +18,6 @@ public record CheckSettings(long intervalMs, long bytesPerSecond, boolean downlo
                 values.longValue(BrokerVerifyKeys.BYTES_PER_SECOND),
                 values.find(BrokerRemoteKeys.VERIFY_DOWNLOADS)
                         .map(Boolean.TRUE::equals)
-                        .orElse(location.isDirectory() || location.endpoint().isPresent()));
+                        .orElse(!location.isAmazon()));
     }
 }

@@ -13,6 +13,9 @@ import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.millrace.metadata.config.keys.BrokerRemoteKeys;
+import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.remote.verify.CheckSettings;
 import io.millrace.system.BulkInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -27,6 +30,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -338,6 +342,72 @@ class S3ObjectStoreTest {
         assertThatThrownBy(() -> store.list("", ""))
                 .hasMessageContaining("no AWS credentials. Set AWS_ACCESS_KEY_ID")
                 .hasMessageEndingWith("a role");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "aws.endpointUrlS3,",
+        "aws.endpointUrl,",
+        ", [default]|endpoint_url = URL",
+        ", [default]|services = own|[services own]|s3 =|  endpoint_url = URL"
+    })
+    void serverOfTheAwsEnvironmentDoesNotCountAsAmazon(
+            @Nullable String property, @Nullable String profile, @TempDir Path directory) throws IOException {
+        String url = serve(HttpServer.create(ANY_PORT, 0), exchange -> answer(exchange, 200, ""));
+        if (profile == null) {
+            System.setProperty(Objects.requireNonNull(property), url);
+        } else {
+            String text = profile.replace('|', '\n').replace("URL", url);
+            System.setProperty(
+                    "aws.configFile",
+                    Files.writeString(directory.resolve("config"), text).toString());
+        }
+        StoreLocation location = withoutEndpoint();
+        assertThat(location.otherServer()).contains(url);
+        assertThat(downloads(location)).isTrue();
+
+        location.open().put("c/a", bytes(10));
+
+        assertThat(requests.getLast().keySet()).noneMatch(name -> name.matches("(?i).*(checksum|trailer).*"));
+    }
+
+    /** Only the name is judged. Nothing connects. */
+    @ParameterizedTest
+    @CsvSource({
+        ", false",
+        "https://s3.eu-west-1.amazonaws.com/, false",
+        "https://s3-fips.dualstack.us-gov-west-1.amazonaws.com, false",
+        "https://bucket.vpce-1a2b-3c4d.s3.us-east-1.vpce.amazonaws.com, false",
+        "https://s3.cn-north-1.amazonaws.com.cn, false",
+        "https://s3-123.us-east-1.elb.amazonaws.com, true",
+        "https://s3.amazonaws.com.example, true"
+    })
+    void downloadsNothingToCheckItOnlyFromAmazon(@Nullable String url, boolean downloads) {
+        if (url != null) {
+            System.setProperty("aws.endpointUrlS3", url);
+        }
+
+        assertThat(downloads(withoutEndpoint())).isEqualTo(downloads);
+    }
+
+    @Test
+    void namesAnInvalidServerOfTheAwsEnvironment() {
+        System.setProperty("aws.endpointUrl", "no address");
+
+        assertThatThrownBy(S3ObjectStoreTest::withoutEndpoint).hasMessageContaining("Correct AWS_ENDPOINT_URL_S3");
+        assertThat(store("http://127.0.0.1:9", LONG).url())
+                .as("with an endpoint of its own")
+                .isEqualTo("s3://logs/p");
+    }
+
+    private static StoreLocation withoutEndpoint() {
+        return new StoreLocation("s3://logs", Optional.empty(), Optional.of("eu-west-1"), false);
+    }
+
+    private static boolean downloads(StoreLocation location) {
+        return CheckSettings.of(
+                        new ConfigValues(key -> key.equals(BrokerRemoteKeys.VERIFY_DOWNLOADS) ? null : 1L), location)
+                .downloads();
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.millrace.connect.herder.WorkerPlugins;
 import io.millrace.connect.metrics.MetricsResource;
 import io.millrace.connect.metrics.WorkerMetrics;
 import io.millrace.connect.plugin.PluginDirectory;
+import io.millrace.connect.plugin.WorkerFile;
 import io.millrace.connect.query.QueryHost;
 import io.millrace.connect.relay.LocalApi;
 import io.millrace.connect.relay.RelayedRestClient;
@@ -28,6 +29,7 @@ import io.millrace.connect.supervision.Supervisor;
 import io.millrace.http.ProxySettings;
 import io.millrace.http.RequestGuard;
 import io.millrace.migration.records.ClusterRegistry;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -47,9 +49,13 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.runtime.Herder;
 import org.apache.kafka.connect.runtime.distributed.DistributedConfig;
 import org.apache.kafka.connect.runtime.rest.RestClient;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A started worker. */
 public final class RunningWorker implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RunningWorker.class);
+
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
     private final String id;
     private final String group;
@@ -83,10 +89,23 @@ public final class RunningWorker implements AutoCloseable {
             group = config.groupId();
             Map<String, Object> connection = WorkerSettings.connection(config.originals());
             queries.withConnection(connection).install();
+            offerToPlugins(WorkerSettings.forPlugins(properties));
             id = start(settings.withValues(config.originals()), config, plugins, connection, host);
         } catch (RuntimeException | InterruptedException e) {
             close();
             throw e;
+        }
+    }
+
+    /** A worker without a temporary directory can still run all other plug-ins. */
+    private void offerToPlugins(Map<String, String> settings) {
+        try {
+            add(new WorkerFile(settings));
+        } catch (IOException e) {
+            LOG.warn(
+                    "Plug-ins such as Apache Iceberg's sink cannot find the worker's bootstrap.servers, because the worker cannot"
+                            + " write a temporary file: {}. Give it a writable temporary directory, or set iceberg.kafka.* in the connector",
+                    e.toString());
         }
     }
 

@@ -46,6 +46,17 @@ public record WorkerSettings(Map<String, String> given, Path plugins, Optional<P
     }
 
     /**
+     * The keys that a plug-in needs for clients of its own. References stay unresolved, as in the file of Kafka's worker.
+     *
+     * @param complete the result of {@link #complete}
+     */
+    static Map<String, String> forPlugins(Map<String, String> complete) {
+        Map<String, String> offered = connection(complete);
+        offered.putAll(Maps.filterKeys(complete, key -> key.startsWith("config.providers")));
+        return offered;
+    }
+
+    /**
      * @param name identifies this process among the workers that listen on the loopback address
      * @throws ConfigException with the next step
      */

@@ -46,6 +46,28 @@ class WorkerSettingsTest {
     }
 
     @Test
+    void offersPluginsOnlyTheConnectionWithUnresolvedReferences() {
+        Map<String, String> offered = WorkerSettings.forPlugins(complete(
+                false,
+                Map.of(
+                        "bootstrap.servers", "a:1",
+                        "sasl.jaas.config", "${env:CONNECT_SECRET_LOGIN}",
+                        "listeners.https.ssl.key.password", "of the API",
+                        "admin.sasl.jaas.config", "of another user",
+                        "value.converter.basic.auth.user.info", "of a registry")));
+
+        assertThat(offered)
+                .containsEntry("sasl.jaas.config", "${env:CONNECT_SECRET_LOGIN}")
+                .containsEntry("config.providers.env.param.allowlist.pattern", "CONNECT_SECRET_.*")
+                .containsOnlyKeys(
+                        "bootstrap.servers",
+                        "sasl.jaas.config",
+                        "config.providers",
+                        "config.providers.env.class",
+                        "config.providers.env.param.allowlist.pattern");
+    }
+
+    @Test
     void decidesByTheValuesOfReferences() {
         Map<String, String> file = Map.of("bootstrap.servers", "${env:AT}", "security.protocol", "${env:HOW}");
         var settings = new WorkerSettings(file, Path.of("plugins"), Optional.empty(), false);

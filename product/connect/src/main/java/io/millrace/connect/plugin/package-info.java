@@ -1,4 +1,4 @@
-/** Installs, lists and removes the plug-ins of Kafka Connect. */
+/** Installs, lists and removes the plug-ins of Kafka Connect, and offers them the worker's connection. */
 @NullMarked
 package io.millrace.connect.plugin;
 

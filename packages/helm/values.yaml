@@ -238,6 +238,8 @@ serviceMonitor:
 # The alert rules. Needs the Prometheus operator. They cover all clusters of one Prometheus, so enable them in one release.
 prometheusRule:
   enabled: false
+  # Recording rules with the names of kafka_exporter and of the JMX exporter, for dashboards and alerts that were made for Kafka.
+  kafkaNames: false
   labels: {}
 
 # A ConfigMap with the dashboard and the label grafana_dashboard, which the sidecar of Grafana loads.

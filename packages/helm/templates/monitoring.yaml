@@ -20,6 +20,13 @@ kind: PrometheusRule
 metadata: {{- include "millrace.metadata" (dict "root" . "labels" .Values.prometheusRule.labels) | nindent 2 }}
 spec: {{- .Files.Get "monitoring/prometheus-alerts.yml" | required $missing | nindent 2 }}
 {{- end }}
+{{- if (.Values.prometheusRule).kafkaNames }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata: {{- include "millrace.metadata" (dict "root" . "suffix" "-kafka-names" "labels" .Values.prometheusRule.labels) | nindent 2 }}
+spec: {{- .Files.Get "monitoring/prometheus-kafka-names.yml" | required $missing | nindent 2 }}
+{{- end }}
 {{- if (.Values.dashboard).enabled }}
 {{- $labels := include "millrace.overlay" (list (dict "grafana_dashboard" "1") .Values.dashboard.labels) | fromJson }}
 ---

@@ -20,7 +20,7 @@ class HelmValuesTest {
         ingress: {enabled: true}
         networkPolicy: {enabled: true, console: [{podSelector: {matchLabels: {app: proxy}}}]}
         connect: {enabled: true}
-        prometheusRule: {enabled: true}
+        prometheusRule: {enabled: true, kafkaNames: true}
         dashboard: {enabled: true}
         apply: {files: {cluster.yaml: 'topics: {no: {}}'}}
         """;
@@ -216,6 +216,8 @@ class HelmValuesTest {
 
         assertThat(release.find("PrometheusRule", "millrace").path("spec"))
                 .isEqualTo(yaml(Files.readString(monitoring.resolve("prometheus-alerts.yml"))));
+        assertThat(release.find("PrometheusRule", "millrace-kafka-names").path("spec"))
+                .isEqualTo(yaml(Files.readString(monitoring.resolve("prometheus-kafka-names.yml"))));
         assertThat(release.find("ConfigMap", "millrace-dashboard")
                         .at("/data/millrace.json")
                         .asText())

@@ -21,6 +21,7 @@ import io.millrace.insight.tiering.TieringSources;
 import io.millrace.metadata.clock.ClockStatus;
 import io.millrace.metadata.config.KeysWithoutEffect;
 import io.millrace.metadata.config.ListenerKeys;
+import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import io.millrace.monitoring.metrics.BrokerHealth;
 import io.millrace.monitoring.metrics.BrokerMetrics;
@@ -185,7 +186,8 @@ final class MonitoringSetup {
                         pushed,
                         registry,
                         http),
-                node::quorum);
+                new BrokerMetrics.Cluster(
+                        node::quorum, config.values().intValue(BrokerConfigs.METRICS_PARTITIONS_MAX)));
         Supplier<List<MetricFamily>> collect = () ->
                 metrics.collect(broker.effective().clusterName(broker.metadata().image()));
         if (otlp.isPresent()) {

@@ -51,6 +51,7 @@ class EveryKeyHasItsEffectTest {
             "metrics.otlp.endpoint", // OtlpExporterTest
             "metrics.otlp.headers", // OtlpExporterTest
             "metrics.otlp.interval.ms", // OtlpExporterTest
+            "metrics.partitions.max", // KafkaMetricNamesIT
             "local.retention.bytes", // TieredTopicRulesTest
             "local.retention.ms", // TieredTopicRulesTest
             "log.local.retention.bytes", // TieredTopicRulesTest

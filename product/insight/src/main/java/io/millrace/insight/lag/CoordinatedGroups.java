@@ -15,10 +15,14 @@ public record CoordinatedGroups(GroupCoordinator coordinator, GroupPositionReade
     /**
      * Groups with their positions.
      *
+     * @param members their number, for the empty groups and for those of consumers and of Kafka Streams
      * @param isComplete false if the coordinator is still loading groups, or does not return the positions of one
      */
     public record Listing(
-            List<ListedGroup> groups, Map<String, Map<TopicPartition, GroupPosition>> positions, boolean isComplete) {}
+            List<ListedGroup> groups,
+            Map<String, Map<TopicPartition, GroupPosition>> positions,
+            Map<String, Integer> members,
+            boolean isComplete) {}
 
     public Listing list(Predicate<String> ids) throws IOException {
         return positions.list(ids);

@@ -55,25 +55,28 @@ public record GroupPositionReader(BrokerRequests requests, int coordinator, Supp
         List<ListedGroup> groups = response.groups().stream()
                 .filter(group -> ids.test(group.groupId()))
                 .toList();
-        Map<String, Map<TopicPartition, GroupPosition>> found = of(groups);
+        Map<String, Integer> members = new HashMap<>();
+        groups.stream().filter(GroupPositionReader::isEmpty).forEach(group -> members.put(group.groupId(), 0));
+        Map<String, Map<TopicPartition, GroupPosition>> found = of(groups, members);
         return new CoordinatedGroups.Listing(
-                groups, found, response.errorCode() == Errors.NONE.code() && found.size() == groups.size());
+                groups, found, members, response.errorCode() == Errors.NONE.code() && found.size() == groups.size());
     }
 
     /**
      * Returns the position of each group in the partitions that it has an offset in, or that a member has. A share group has all
      * partitions of its topics. A group whose positions cannot be read is missing.
+     *
+     * @param members gets the number of members of each group that is described
      */
-    private Map<String, Map<TopicPartition, GroupPosition>> of(List<ListedGroup> groups) {
+    private Map<String, Map<TopicPartition, GroupPosition>> of(List<ListedGroup> groups, Map<String, Integer> members) {
         Map<String, Map<TopicPartition, GroupPosition>> positions = new HashMap<>();
         try {
             for (List<String> ids : parts(groups, group -> !isShare(group))) {
                 addCommitted(ids, positions);
             }
-            List<ListedGroup> active = groups.stream()
-                    .filter(group -> !group.groupState().equalsIgnoreCase("Empty"))
-                    .toList();
-            addAssigned(active, positions);
+            List<ListedGroup> active =
+                    groups.stream().filter(group -> !isEmpty(group)).toList();
+            addAssigned(active, positions, members);
         } catch (IOException e) {
             LOG.debug("Broker {} does not return the offsets of its groups", coordinator, e);
             return Map.of();
@@ -86,6 +89,10 @@ public record GroupPositionReader(BrokerRequests requests, int coordinator, Supp
             LOG.debug("Broker {} does not return the offsets of its share groups", coordinator, e);
         }
         return positions;
+    }
+
+    private static boolean isEmpty(ListedGroup group) {
+        return group.groupState().equalsIgnoreCase("Empty");
     }
 
     public static boolean isShare(ListedGroup group) {
@@ -126,31 +133,40 @@ public record GroupPositionReader(BrokerRequests requests, int coordinator, Supp
         }
     }
 
-    private void addAssigned(List<ListedGroup> groups, Map<String, Map<TopicPartition, GroupPosition>> positions)
+    private void addAssigned(
+            List<ListedGroup> groups,
+            Map<String, Map<TopicPartition, GroupPosition>> positions,
+            Map<String, Integer> members)
             throws IOException {
-        Map<String, Stream<TopicPartition>> assigned = new HashMap<>();
+        Map<String, List<Stream<TopicPartition>>> assigned = new HashMap<>();
         for (List<String> ids : parts(
                 groups,
                 group -> hasType(group, "classic") && group.protocolType().equals("consumer"))) {
             describe(new DescribeGroupsRequestData().setGroups(ids), new DescribeGroupsResponseData())
                     .groups()
                     .forEach(group -> assigned.put(
-                            group.groupId(), group.members().stream().flatMap(MemberPartitions::of)));
+                            group.groupId(),
+                            group.members().stream().map(MemberPartitions::of).toList()));
         }
         for (List<String> ids : parts(groups, group -> hasType(group, "consumer"))) {
             describe(new ConsumerGroupDescribeRequestData().setGroupIds(ids), new ConsumerGroupDescribeResponseData())
                     .groups()
                     .forEach(group -> assigned.put(
-                            group.groupId(), group.members().stream().flatMap(MemberPartitions::of)));
+                            group.groupId(),
+                            group.members().stream().map(MemberPartitions::of).toList()));
         }
         for (List<String> ids : parts(groups, group -> hasType(group, "streams"))) {
             describe(new StreamsGroupDescribeRequestData().setGroupIds(ids), new StreamsGroupDescribeResponseData())
                     .groups()
                     .forEach(group -> assigned.put(
                             group.groupId(),
-                            group.members().stream().flatMap(member -> MemberPartitions.of(group, member))));
+                            group.members().stream()
+                                    .map(member -> MemberPartitions.of(group, member))
+                                    .toList()));
         }
-        positions.forEach((id, known) -> assigned.getOrDefault(id, Stream.empty())
+        assigned.forEach((id, ofMembers) -> members.put(id, ofMembers.size()));
+        positions.forEach((id, known) -> assigned.getOrDefault(id, List.of()).stream()
+                .flatMap(ofMember -> ofMember)
                 .forEach(partition -> known.putIfAbsent(partition, GroupPosition.UNCOMMITTED)));
     }
 

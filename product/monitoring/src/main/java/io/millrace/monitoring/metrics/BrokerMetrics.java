@@ -37,11 +37,11 @@ public final class BrokerMetrics {
     private final NetworkServer network;
     private final Counts counts;
     private final BrokerActivity activity;
+    private final PartitionMetrics partitionMetrics;
     private final List<MetricsSource> others;
 
     /**
      * @param clients what is reported about clients
-     * @param quorum asks for the state of the metadata quorum
      */
     public BrokerMetrics(
             BrokerHealth health,
@@ -50,7 +50,7 @@ public final class BrokerMetrics {
             NetworkServer network,
             Counts counts,
             Clients clients,
-            Supplier<CompletableFuture<QuorumState>> quorum) {
+            Cluster cluster) {
         this.metadata = health.metadata();
         this.logs = logs;
         this.replicas = health.replicas();
@@ -59,17 +59,19 @@ public final class BrokerMetrics {
         this.counts = counts;
         LeadershipMetrics leadership = new LeadershipMetrics(replicas.brokerId());
         metadata.subscribe(leadership);
+        this.partitionMetrics = new PartitionMetrics(metadata, replicas, cluster.partitionsMax());
         this.others = List.of(
+                new TrafficMetrics(metadata, replicas),
                 new RequestMetrics(network.requestStats()),
                 new ReplicationMetrics(metadata, replicas),
                 leadership,
                 new MoveMetrics(metadata),
                 new TieringMetrics(activity.tiering()),
-                new QuorumMetrics(health, quorum),
+                new QuorumMetrics(health, cluster.quorum(), partitionMetrics::addOfController),
                 new ListenerMetrics(network),
                 new DependencyMetrics(activity),
                 new RequestMemoryMetrics(network, clients.http()),
-                new LagMetrics(clients.groups(), clients.lag()),
+                new LagMetrics(clients.groups(), clients.lag(), cluster.partitionsMax()),
                 new ShareGroupMetrics(clients.shares()),
                 new DeadLetterMetrics(clients.deadLetters()),
                 new ConnectorMetrics(clients.connectors(), replicas.brokerId()),
@@ -77,6 +79,14 @@ public final class BrokerMetrics {
                 new ClientMetrics(clients.pushed()),
                 clients.registry());
     }
+
+    /**
+     * What is reported about the whole cluster.
+     *
+     * @param quorum asks for the state of the metadata quorum
+     * @param partitionsMax bounds the partitions, and the committed offsets, that have series of their own
+     */
+    public record Cluster(Supplier<CompletableFuture<QuorumState>> quorum, int partitionsMax) {}
 
     /**
      * The clients of this broker.
@@ -109,6 +119,7 @@ public final class BrokerMetrics {
         addDirectories(metrics, directories);
         addPartitions(metrics, metadata.image());
         addSizes(metrics, directories);
+        partitionMetrics.addOfBroker(metrics, directories);
         addClock(metrics, metadata.clockStatus());
         new DamageMetrics(activity.damage(), counts.repairs()).addTo(metrics);
         new RackMetrics(RackTraffic.of(metadata.image(), replicas).toList()).addTo(metrics);
@@ -194,9 +205,11 @@ public final class BrokerMetrics {
     private void addPartitions(MetricFamilies metrics, ClusterImage image) {
         long partitions = 0;
         long offline = 0;
+        long led = 0;
         for (TopicImage topic : image.topics().values()) {
             for (int index = 0; index < topic.partitions().size(); index++) {
                 partitions += replicas.partition(topic.name(), index) == null ? 0 : 1;
+                led += topic.partitions().get(index).leader() == replicas.brokerId() ? 1 : 0;
                 offline += replicas.isOffline(topic.name(), index) ? 1 : 0;
             }
         }
@@ -206,6 +219,8 @@ public final class BrokerMetrics {
                 .sample(image.topics().size());
         metrics.gauge("millrace_partitions", "Partitions with a replica on this broker.")
                 .sample(partitions);
+        metrics.gauge("millrace_partitions_led", "Partitions that this broker leads.")
+                .sample(led);
         metrics.gauge(
                         "millrace_partitions_offline",
                         "Partitions with a replica in a failed log directory of this broker.")

@@ -2,13 +2,16 @@ package io.millrace.monitoring.metrics;
 
 import io.millrace.insight.lag.ConsumerLag;
 import io.millrace.insight.lag.CoordinatedGroups;
+import io.millrace.insight.lag.GroupPositionReader;
 import io.millrace.insight.lag.LagTotal;
+import io.millrace.monitoring.metrics.GroupOffsetMetrics.TopicOffsets;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
@@ -25,10 +28,10 @@ final class LagMetrics implements MetricsSource {
 
     private final BackgroundValue<Lags> value;
 
-    LagMetrics(CoordinatedGroups groups, ConsumerLag lag) {
+    LagMetrics(CoordinatedGroups groups, ConsumerLag lag, int offsetsMax) {
         this.value = new BackgroundValue<>(
                 "consumer lag",
-                () -> largest(groups, lag),
+                () -> largest(groups, lag, offsetsMax),
                 task -> Thread.ofPlatform().daemon().name("consumer-lag").start(task),
                 () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
@@ -36,7 +39,8 @@ final class LagMetrics implements MetricsSource {
     /** @param hasOffsets whether the group has an offset in any partition of the topic */
     private record TopicLag(String group, String topic, LagTotal total, boolean hasOffsets) {}
 
-    private record Lags(List<TopicLag> topics, Map<String, String> states, boolean isComplete) {}
+    private record Lags(
+            List<TopicLag> topics, Map<String, String> states, GroupOffsetMetrics offsets, boolean isComplete) {}
 
     @Override
     public void addTo(MetricFamilies metrics) {
@@ -49,6 +53,7 @@ final class LagMetrics implements MetricsSource {
             metrics.gauge("millrace_consumer_lag_age_seconds", "Time since the reported lag was measured.")
                     .sample(value.ageMs(result) / MS_PER_SECOND);
             add(metrics, result.value().topics(), result.value().states());
+            result.value().offsets().addTo(metrics);
         });
     }
 
@@ -80,16 +85,24 @@ final class LagMetrics implements MetricsSource {
                         lag.total().behindMs() / MS_PER_SECOND, "group", lag.group(), "topic", lag.topic()));
     }
 
-    private static Lags largest(CoordinatedGroups groups, ConsumerLag lag) throws IOException {
+    private static Lags largest(CoordinatedGroups groups, ConsumerLag lag, int offsetsMax) throws IOException {
         CoordinatedGroups.Listing listing = groups.list(_ -> true);
         List<TopicLag> lags = new ArrayList<>();
+        List<TopicOffsets> offsets = new ArrayList<>();
+        Set<String> shareGroups = listing.groups().stream()
+                .filter(GroupPositionReader::isShare)
+                .map(ListedGroup::groupId)
+                .collect(Collectors.toSet());
         for (var group : lag.of(listing.positions(), System.currentTimeMillis()).entrySet()) {
-            LagTotal.byTopic(group.getValue())
-                    .forEach((topic, partitions) -> lags.add(new TopicLag(
-                            group.getKey(),
-                            topic,
-                            LagTotal.of(partitions),
-                            partitions.stream().anyMatch(each -> each.committed() >= 0))));
+            LagTotal.byTopic(group.getValue()).forEach((topic, partitions) -> {
+                var committed = partitions.stream()
+                        .filter(each -> each.committed() >= 0)
+                        .toList();
+                lags.add(new TopicLag(group.getKey(), topic, LagTotal.of(partitions), !committed.isEmpty()));
+                if (!committed.isEmpty() && !shareGroups.contains(group.getKey())) {
+                    offsets.add(new TopicOffsets(group.getKey(), committed));
+                }
+            });
         }
         Comparator<LagTotal> size = Comparator.comparingLong(LagTotal::records).thenComparingLong(LagTotal::leftOut);
         return new Lags(
@@ -99,6 +112,7 @@ final class LagMetrics implements MetricsSource {
                         .toList(),
                 listing.groups().stream()
                         .collect(Collectors.toMap(ListedGroup::groupId, ListedGroup::groupState, (one, _) -> one)),
+                GroupOffsetMetrics.of(offsets, listing.members(), offsetsMax),
                 listing.isComplete()
                         && lags.stream().noneMatch(each -> each.total().behindMs() == ConsumerLag.UNKNOWN));
     }

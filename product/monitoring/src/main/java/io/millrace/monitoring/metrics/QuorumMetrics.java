@@ -7,9 +7,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.kafka.common.utils.Utils;
 
-/** The controller, the metadata quorum, and the health of brokers. */
-record QuorumMetrics(BrokerHealth health, Supplier<CompletableFuture<QuorumState>> quorum) implements MetricsSource {
+/**
+ * The controller, the metadata quorum, and the health of brokers.
+ *
+ * @param ofController further metrics, which only the active controller reports
+ */
+record QuorumMetrics(BrokerHealth health, Supplier<CompletableFuture<QuorumState>> quorum, MetricsSource ofController)
+        implements MetricsSource {
     private static final QuorumState UNKNOWN = new QuorumState(QuorumState.NO_LEADER, 0, 0, List.of());
 
     @Override
@@ -44,7 +50,22 @@ record QuorumMetrics(BrokerHealth health, Supplier<CompletableFuture<QuorumState
                             "broker",
                             Integer.toString(member.brokerId()),
                             Math.max(0, state.committed() - member.end())));
+            metrics.gauge(
+                    "millrace_broker_online",
+                    "1 for each broker that is not fenced, with the address of its first listener.");
+            image.brokers().values().stream()
+                    .filter(broker -> !broker.fenced())
+                    .forEach(broker ->
+                            metrics.sample(1, "broker", Integer.toString(broker.id()), "address", address(broker)));
+            ofController.addTo(metrics);
         }
+    }
+
+    private static String address(BrokerRegistration broker) {
+        return broker.endpoints().stream()
+                .findFirst()
+                .map(first -> Utils.formatAddress(first.host(), first.port()))
+                .orElse("");
     }
 
     /** Adds the metrics that a starting broker has too. */

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/** Traffic of topics, and the state of the cluster's partitions. */
+/** The state of the cluster's partitions. */
 record ReplicationMetrics(MetadataLog metadata, Replicas replicas) implements MetricsSource {
     @Override
     public void addTo(MetricFamilies metrics) {
@@ -29,20 +29,6 @@ record ReplicationMetrics(MetadataLog metadata, Replicas replicas) implements Me
                 "millrace_topic_unstable_records",
                 "Offsets that read_committed consumers cannot read yet because of an open transaction.");
         TopTopics.add(metrics, sums(this::unstableOffsets));
-        metrics.counter("millrace_topic_received_bytes_total", "Bytes of records from producers.");
-        TopTopics.add(metrics, sums(partition -> partition.traffic().receivedBytes()));
-        metrics.counter("millrace_topic_received_records_total", "Records from producers.");
-        TopTopics.add(metrics, sums(partition -> partition.traffic().receivedRecords()));
-        metrics.counter(
-                "millrace_topic_schema_rejected_records_total",
-                "Records that have failed schema validation, without the valid records of their batches.");
-        TopTopics.add(metrics, sums(partition -> partition.traffic().schemaRejections()));
-        metrics.counter("millrace_topic_sent_bytes_total", "Bytes of records sent to consumers.");
-        TopTopics.add(metrics, sums(partition -> partition.traffic().sentBytes()));
-        metrics.counter(
-                "millrace_topic_sent_records_total",
-                "Offsets sent to consumers, including markers and compacted records.");
-        TopTopics.add(metrics, sums(partition -> partition.traffic().sentRecords()));
     }
 
     private long unstableOffsets(Partition partition) {

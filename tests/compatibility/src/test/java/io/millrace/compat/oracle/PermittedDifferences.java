@@ -92,6 +92,7 @@ final class PermittedDifferences {
             "metrics.otlp.endpoint",
             "metrics.otlp.headers",
             "metrics.otlp.interval.ms",
+            "metrics.partitions.max",
             "share.delivery.delay.ms",
             "share.delivery.order",
             "share.partition.max.waiting.records",

@@ -45,6 +45,7 @@ public final class BrokerConfigs {
     public static final String METRICS_LISTEN = "metrics.listen";
     public static final String METRICS_OTLP_ENDPOINT = "metrics.otlp.endpoint";
     public static final String METRICS_OTLP_HEADERS = "metrics.otlp.headers";
+    public static final String METRICS_PARTITIONS_MAX = "metrics.partitions.max";
     public static final String METRICS_OTLP_INTERVAL_MS = "metrics.otlp.interval.ms";
     public static final String CONSOLE_LISTEN = "console.listen";
     public static final String HTTP_LISTEN = "http.listen";

@@ -62,6 +62,10 @@ final class BrokerNodeKeys {
                                 "HTTP headers of the OTLP export, as NAME=VALUE separated by commas. Set it if the collector needs a login."),
                 broker(BrokerConfigs.METRICS_OTLP_INTERVAL_MS, LONG, "15000", ValidValues.atLeast(1_000))
                         .doc("Time in ms between two OTLP exports. Raise it to send fewer values."),
+                broker(BrokerConfigs.METRICS_PARTITIONS_MAX, INT, "2000", ValidValues.atLeast(0))
+                        .doc(
+                                "Most partitions of the cluster, and most committed offsets of this broker's groups, that have"
+                                        + " metrics of their own. Set the same value on all brokers. 0 turns these metrics off."),
                 broker(BrokerConfigs.METRICS_LISTEN, STRING, null, ValidValues.any())
                         .doc("PORT or HOST:PORT of the HTTP endpoint /metrics. Set it to monitor the broker with"
                                 + " Prometheus."),

@@ -61,6 +61,7 @@ class CatalogueAgainstKafkaTest {
             "metrics.otlp.endpoint",
             "metrics.otlp.headers",
             "metrics.otlp.interval.ms",
+            "metrics.partitions.max",
             "replica.comparison.timeout.ms",
             "remote.storage.cache.bytes",
             "remote.storage.delete.delay.ms",

@@ -2,11 +2,13 @@ package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
+import io.millrace.client.ResourceReader;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
 import java.util.Collection;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine.Command;
@@ -15,8 +17,8 @@ import picocli.CommandLine.Command;
 @Command(name = "add", header = "Print the command that adds a broker to the cluster.", footer = """
     Examples:
       millrace cluster add
-      $(millrace cluster add --json | jq -r .command) --data /srv/millrace \\
-        --listen 10.0.0.5:9092\
+      eval "$(millrace cluster add --json | jq -r .command)" \\
+        --data /srv/millrace --listen 10.0.0.5:9092\
     """)
 final class ClusterAddCommand extends AdminCommand {
     /** Several, so that the command works while one of them is down. */
@@ -26,8 +28,22 @@ final class ClusterAddCommand extends AdminCommand {
     protected void run(Admin admin) {
         Collection<Node> brokers = await(admin.describeCluster().nodes());
         SecurityProtocol protocol = client.securityProtocol();
-        String command = startCommand(brokers, Endpoint.isTls(protocol));
-        printTextOrJson(instructions(command, brokers, protocol), JsonText.object("command", command));
+        SecuritySettings settings = Endpoint.isTls(protocol) ? settings(admin, brokers) : SecuritySettings.NONE;
+        String command = startCommand(brokers, Endpoint.isTls(protocol)) + settings.options();
+        printTextOrJson(
+                instructions(command, brokers, protocol) + settings.notes(), JsonText.object("command", command));
+        if (json) {
+            settings.notes().lines().forEach(this::warn);
+        }
+    }
+
+    private static SecuritySettings settings(Admin admin, Collection<Node> brokers) {
+        try {
+            return SecuritySettings.of(new ResourceReader(admin)
+                    .brokerConfig(brokers.iterator().next().id()));
+        } catch (ClusterAuthorizationException _) {
+            return SecuritySettings.UNKNOWN;
+        }
     }
 
     /** The command without data directory and address, which depend on the new machine. */

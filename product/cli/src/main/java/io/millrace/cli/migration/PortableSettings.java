@@ -1,6 +1,7 @@
 package io.millrace.cli.migration;
 
 import io.millrace.cli.command.CliException;
+import io.millrace.security.tls.CertificateAuthorities;
 import io.millrace.standby.link.LinkSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,6 +47,7 @@ final class PortableSettings {
                 settings.put(SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG, pem(given, "ssl.truststore."));
                 settings.put(SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG, PEM);
             }
+            CertificateAuthorities.requireAny(settings.getOrDefault(SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG, ""));
             if (given.containsKey(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG)) {
                 String pem = pem(given, "ssl.keystore.");
                 settings.put(SslConfigs.SSL_KEYSTORE_KEY_CONFIG, pem);
@@ -55,7 +57,7 @@ final class PortableSettings {
                 }
             }
         } catch (IOException | GeneralSecurityException e) {
-            throw CliException.failed("Cannot read the certificates of a client's properties: " + e.getMessage(), e);
+            throw CliException.failed("Cannot use the certificates of a client's properties: " + e.getMessage(), e);
         }
         return settings;
     }

@@ -11,6 +11,7 @@ import io.millrace.protocol.operation.OperationType;
 import io.millrace.security.ClientFile;
 import io.millrace.security.OwnerOnlyFile;
 import io.millrace.security.sasl.SaslExchange;
+import io.millrace.security.tls.CertificateAuthorities;
 import io.millrace.security.tls.ClientFileTrust;
 import io.millrace.security.tls.TrustStoreFile;
 import io.millrace.server.settings.ClientFileUpdates;
@@ -85,7 +86,10 @@ record UserFile(Path file, String user, ClientOptions client) {
                     pending(),
                     certificates.isPresent() ? ClientFileTrust.alsoTrusting(text, certificates.get()) : text);
         } catch (IOException e) {
-            throw CliException.failed("Cannot write " + file + ": " + e + ". Nothing was changed.", e);
+            throw CliException.failed(
+                    "Cannot write " + file + ": " + (e.getClass() == IOException.class ? e.getMessage() : e)
+                            + ". Nothing was changed.",
+                    e);
         }
     }
 
@@ -113,7 +117,9 @@ record UserFile(Path file, String user, ClientOptions client) {
                 .orElse(ScramMechanism.SCRAM_SHA_512.mechanismName());
         var contents = new ClientFile(client.securityProtocol(), mechanism, user, password);
         if (client.securityProtocol() == SecurityProtocol.SASL_SSL) {
-            trustedCertificates(own).ifPresent(contents::trust);
+            Optional<String> trusted = trustedCertificates(own);
+            CertificateAuthorities.requireAny(trusted.orElse(""));
+            trusted.ifPresent(contents::trust);
             COPIED.forEach(key -> Optional.ofNullable(own.get(key)).ifPresent(value -> contents.set(key, value)));
         }
         return contents;

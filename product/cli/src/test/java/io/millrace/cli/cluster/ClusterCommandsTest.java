@@ -12,10 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ClusterCommandsTest {
@@ -122,6 +126,27 @@ class ClusterCommandsTest {
         assertThat(ClusterAddCommand.instructions(
                         ClusterAddCommand.startCommand(remote, true), remote, SecurityProtocol.SASL_SSL))
                 .contains("--join-key-file join.key --data DIR --listen SASL_SSL://HOST:PORT");
+    }
+
+    @Test
+    void addRepeatsTheCertificateAndLoginSettingsOfABrokerAndNamesItsSecrets() {
+        SecuritySettings settings = SecuritySettings.of(new Config(List.of(
+                entry("ssl.keystore.location", "/etc/my tls/broker.p12", ConfigSource.STATIC_BROKER_CONFIG),
+                entry("ssl.keystore.password", null, ConfigSource.STATIC_BROKER_CONFIG),
+                entry("listener.name.ssl.ssl.client.auth", "required", ConfigSource.STATIC_BROKER_CONFIG),
+                entry("ssl.protocol", "TLSv1.3", ConfigSource.DEFAULT_CONFIG),
+                entry("super.users", "User:admin", ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG),
+                entry("node.id", "0", ConfigSource.STATIC_BROKER_CONFIG))));
+
+        assertThat(settings.options())
+                .isEqualTo(
+                        " --set listener.name.ssl.ssl.client.auth=required --set ssl.keystore.location='/etc/my tls/broker.p12'");
+        assertThat(settings.notes()).contains("from the same authority", "--config FILE", ": ssl.keystore.password.");
+        assertThat(SecuritySettings.of(new Config(List.of()))).isEqualTo(SecuritySettings.NONE);
+    }
+
+    private static ConfigEntry entry(String key, @Nullable String value, ConfigSource source) {
+        return new ConfigEntry(key, value, source, value == null, true, List.of(), ConfigEntry.ConfigType.STRING, "");
     }
 
     @Test

@@ -262,20 +262,38 @@ public final class ListenerTls {
         return cause.equals(failure) ? message : message + " (" + cause.getMessage() + ')';
     }
 
-    /** The certificate that clients have to trust, in PEM: the last one of the listener's chain. */
+    /**
+     * Returns the authority that clients have to trust, in PEM. It may be in the listener's chain, key store or trust store, or in the JDK.
+     *
+     * @throws IOException if it is in none of them
+     */
     public String issuer() throws IOException {
+        DefaultSslEngineFactory present = engines;
         try {
-            KeyStore store = Objects.requireNonNull(engines.keystore());
+            KeyStore store = Objects.requireNonNull(present.keystore());
             for (String alias : Collections.list(store.aliases())) {
                 Certificate[] chain = store.getCertificateChain(alias);
                 if (chain != null) {
-                    return Pem.of(chain[chain.length - 1]);
+                    List<Certificate> known = new ArrayList<>(TrustStoreFile.in(store));
+                    if (present.truststore() != null) {
+                        known.addAll(TrustStoreFile.in(present.truststore()));
+                    }
+                    known.addAll(TrustStoreFile.ofJdk());
+                    var last = (X509Certificate) chain[chain.length - 1];
+                    return Pem.of(CertificateAuthorities.of(last, known).orElseThrow(() -> withoutAuthority(last)));
                 }
             }
         } catch (GeneralSecurityException e) {
             throw new IOException("Cannot read the key store of listener " + listener, e);
         }
         throw new IOException("Listener " + listener + " has no certificate");
+    }
+
+    private IOException withoutAuthority(X509Certificate certificate) {
+        return new IOException("Cannot write client.properties: the key store of listener " + listener
+                + " lacks the certificate of the authority " + certificate.getIssuerX500Principal()
+                + ", which clients have to trust. Add it to the key store, and start again. For PEM: cat ca.pem >> KEYSTORE."
+                + " For PKCS #12 or JKS: keytool -importcert -alias ca -file ca.pem -keystore KEYSTORE");
     }
 
     /** Returns when the first certificate of the listener's chains expires, in ms since 1970. */

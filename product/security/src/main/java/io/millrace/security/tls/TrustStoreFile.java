@@ -45,7 +45,7 @@ public final class TrustStoreFile {
         return asPem(all);
     }
 
-    private static List<Certificate> ofJdk() throws IOException {
+    static List<Certificate> ofJdk() throws IOException {
         try {
             var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             factory.init((KeyStore) null);
@@ -63,14 +63,18 @@ public final class TrustStoreFile {
         return text.toString();
     }
 
+    /** Returns the certificate of each entry. */
+    static List<Certificate> in(KeyStore store) throws GeneralSecurityException {
+        List<Certificate> certificates = new ArrayList<>();
+        for (String alias : Collections.list(store.aliases())) {
+            Optional.ofNullable(store.getCertificate(alias)).ifPresent(certificates::add);
+        }
+        return certificates;
+    }
+
     private static List<Certificate> inKeyStore(Path file, @Nullable String password) throws IOException {
         try {
-            KeyStore store = KeyStore.getInstance(file.toFile(), password == null ? null : password.toCharArray());
-            List<Certificate> certificates = new ArrayList<>();
-            for (String alias : Collections.list(store.aliases())) {
-                Optional.ofNullable(store.getCertificate(alias)).ifPresent(certificates::add);
-            }
-            return certificates;
+            return in(KeyStore.getInstance(file.toFile(), password == null ? null : password.toCharArray()));
         } catch (GeneralSecurityException e) {
             throw new IOException("Cannot read the trust store " + file, e);
         }

@@ -1,7 +1,9 @@
 package io.millrace.security.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.security.ClientFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -53,6 +55,26 @@ class ClusterIssuedCertificateTest {
                         Files.writeString(meta.resolve("ca.crt"), "0 s:CN=ca\n" + stored)
                                 .toString()));
         assertThat(Pem.certificates(tls.issuer())).isEqualTo(Pem.certificates(stored));
+    }
+
+    @Test
+    void clientsTrustTheAuthorityOfACertificateWithoutChain(@TempDir Path meta) throws Exception {
+        String issued = Files.readString(ClusterIssuedCertificate.of(meta, authority, List.of("localhost")));
+        String signed = Pem.of(Pem.certificates(issued).getFirst());
+        String store = Files.writeString(meta.resolve("store.pem"), Pem.of(Pem.key(issued)) + signed)
+                .toString();
+        Path ca = meta.resolve("ca.pem");
+
+        var withTrustStore = new ListenerTls(
+                "SSL", Map.of("ssl.keystore.location", store, "ssl.truststore.location", ca.toString()));
+        assertThat(withTrustStore.issuer()).isEqualTo(Files.readString(ca));
+        assertThatThrownBy(new ListenerTls("SSL", Map.of("ssl.keystore.location", store))::issuer)
+                .hasMessageContainingAll("authority CN=Millrace cluster", "cat ca.pem >> KEYSTORE");
+        assertThatThrownBy(
+                        () -> ClientFileTrust.requireAuthority(ClientFile.line("ssl.truststore.certificates", signed)))
+                .hasMessageContainingAll("only the certificate of a broker", "authority CN=Millrace cluster");
+        CertificateAuthorities.requireAny(signed + Files.readString(ca));
+        ClientFileTrust.requireAuthority("security.protocol=SSL");
     }
 
     @Test

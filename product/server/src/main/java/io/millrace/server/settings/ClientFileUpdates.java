@@ -11,6 +11,7 @@ import io.millrace.security.ClientFile;
 import io.millrace.security.OwnerOnlyFile;
 import io.millrace.security.tls.ClientFileTrust;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -93,6 +94,12 @@ public final class ClientFileUpdates implements MetadataLog.ImageListener {
                 text -> MARKED.matcher(text).replaceFirst(Matcher.quoteReplacement(latest)));
         otherCertificates.ifPresent(certificates ->
                 edit("the authority of the other cluster", text -> ClientFileTrust.alsoTrusting(text, certificates)));
+        try {
+            ClientFileTrust.requireAuthority(Files.readString(file, StandardCharsets.ISO_8859_1));
+        } catch (IOException e) {
+            LOG.warn(
+                    "Correct {} and its copies: {}", file, e.getMessage()); // an earlier release has written such files
+        }
     }
 
     private interface Edit {

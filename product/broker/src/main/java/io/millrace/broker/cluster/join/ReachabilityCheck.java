@@ -39,7 +39,7 @@ public final class ReachabilityCheck {
                             dataDirectory,
                             remote.get(),
                             HostAddresses.OF_PROCESS.resolve(address).getPort())
-                    + " (or with --listen SSL://HOST:PORT if the others use TLS)");
+                    + ". If the others use TLS, keep your options instead, and change only the host in --listen");
         }
     }
 

@@ -52,7 +52,7 @@ class ConfirmationTest {
     private static final List<String> WITHOUT_CASE = names("""
             topic discard, topic give-up, cluster upgrade, cluster recover, cluster remove, cluster rebalance, cluster drain,
             connector reset, connector delete, standby create, standby promote, acl activate, apply,
-            context delete, connect plugin remove, table delete""");
+            cluster rotate-key, context delete, connect plugin remove, table delete""");
 
     private static final String QUESTION = "Continue? [y/N]";
 

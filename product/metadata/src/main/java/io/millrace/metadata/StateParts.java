@@ -22,6 +22,7 @@ import io.millrace.metadata.standby.FileCompaction;
 import io.millrace.metadata.standby.InheritedKeys;
 import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.StandbyLink;
+import io.millrace.metadata.state.ClusterKeyRotation;
 import io.millrace.metadata.state.CopyKind;
 import io.millrace.metadata.state.DeadLetterLogin;
 import io.millrace.metadata.state.GroupNames;
@@ -164,6 +165,10 @@ public final class StateParts {
     /** The catalogue of Iceberg tables, by name. A copy of the cluster finds a table again through its files. */
     public static final StatePart<String, StoredTable> TABLES =
             part(40, "tables", NAME, StoredTable.class, IN_NO_COPY, SET_BY_OPERATOR);
+
+    /** Level 11 has no such part. A copy of the cluster has its own key. */
+    public static final StatePart<Single, ClusterKeyRotation> KEY_ROTATION =
+            part(50, "key rotation", CLUSTER, ClusterKeyRotation.class, IN_NO_COPY);
 
     private StateParts() {}
 

@@ -2,6 +2,7 @@ package io.millrace.network;
 
 import io.millrace.broker.audit.AuditLog;
 import io.millrace.network.stats.CloseReason;
+import io.millrace.security.ClusterKey;
 import io.millrace.security.ClusterKey.End;
 import io.millrace.security.tls.BrokerTls;
 import io.millrace.security.tls.ListenerTls;
@@ -15,8 +16,10 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,11 +93,14 @@ final class BrokerAuthServer extends ChannelInboundHandlerAdapter {
         received.readBytes(proof, Math.min(proof.writableBytes(), received.readableBytes()));
         if (proof.isWritable()) {
             received.release();
-        } else if (brokers.isGreeting(
-                proof.array(), End.CLIENT, present.tls.engine().getSession())) {
-            var _ = context.writeAndFlush(Unpooled.wrappedBuffer(
-                    brokers.greeting(End.SERVER, present.tls.engine().getSession())));
+            return;
+        }
+        SSLSession session = present.tls.engine().getSession();
+        Optional<ClusterKey> key = brokers.provenKey(proof.array(), End.CLIENT, session);
+        if (key.isPresent()) {
+            var _ = context.writeAndFlush(Unpooled.wrappedBuffer(BrokerTls.answer(key.get(), session)));
             identified(context, Peer.BROKER);
+            KeyedChannels.closeWithKey(brokers, key.get(), context.channel());
             context.fireChannelRead(received);
         } else {
             received.release();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.broker.api.RequestDispatcher;
+import io.millrace.broker.cluster.join.PeerConnections;
 import io.millrace.network.TestHandlers.EchoHandler;
 import io.millrace.network.peer.BrokerConnections;
 import io.millrace.network.peer.MixedPeerSockets;
@@ -11,7 +12,9 @@ import io.millrace.network.peer.PlainPeerSockets;
 import io.millrace.network.peer.TlsPeerSockets;
 import io.millrace.security.BrokerKey;
 import io.millrace.security.ClusterKey;
+import io.millrace.security.ClusterSecrets;
 import io.millrace.security.tls.BrokerTls;
+import io.millrace.security.tls.ClusterKeyRing;
 import io.millrace.security.tls.ListenerTls;
 import io.millrace.system.BlockingPool;
 import io.netty.util.concurrent.EventExecutor;
@@ -241,6 +244,37 @@ class TlsListenerTest {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 TlsListener.onlyForBrokers(new ListenerTls("SSL", settings()), member),
                 null);
+    }
+
+    @Test
+    void acceptsBothKeysDuringARotationAndThenClosesOnlyTheConnectionsOfTheOldOne(@TempDir Path meta) throws Exception {
+        ClusterKey old = ClusterKey.random();
+        ClusterKey next = ClusterKey.random();
+        var keys = new ClusterKeyRing(meta, new ClusterSecrets(old, "").withNext(next));
+        address = server.listen(
+                "ROTATING",
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                new TlsListener(new ListenerTls("ROTATING", settings()), keys.brokers()),
+                null);
+        BrokerTls withBoth = new ClusterKeyRing(meta, keys.secrets()).brokers();
+        try (Socket ofOld = new TlsPeerSockets(new BrokerTls(old), false).get();
+                Socket ofBoth = new TlsPeerSockets(withBoth, false).get()) {
+            ofOld.connect(address, 60_000);
+            ofOld.setSoTimeout(60_000);
+            ofBoth.connect(address, 60_000);
+            assertThat(heartbeat(new BrokerTls(next), 7)).succeedsWithin(60, TimeUnit.SECONDS);
+
+            keys.change(secrets -> secrets.withOnly(next.fingerprint()));
+
+            assertThat(ofOld.getInputStream().read()).isEqualTo(-1);
+            new DataOutputStream(ofBoth.getOutputStream()).writeLong((long) PeerConnections.MAGIC << Integer.SIZE);
+            assertThat(accepted.poll(60, TimeUnit.SECONDS)).isNotNull();
+        }
+        assertThat(heartbeat(withBoth, 7)).succeedsWithin(60, TimeUnit.SECONDS);
+        assertThat(heartbeat(new BrokerTls(old), 7))
+                .failsWithin(60, TimeUnit.SECONDS)
+                .withThrowableOfType(Exception.class)
+                .withMessageContaining(BrokerTls.OTHER_KEY);
     }
 
     @Test

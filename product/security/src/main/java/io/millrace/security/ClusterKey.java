@@ -6,6 +6,7 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -21,6 +22,7 @@ public final class ClusterKey {
     public static final int PROOF_BYTES = 32;
 
     private static final int KEY_BYTES = 32;
+    private static final int FINGERPRINT_BYTES = 16;
     private static final String ALGORITHM = "HmacSHA256";
     /** Separates {@link #secret derived secrets} from proofs. */
     private static final byte SECRET_PREFIX = 'P';
@@ -83,6 +85,11 @@ public final class ClusterKey {
     /** Derives another secret, which is the same on every broker and does not reveal the key. */
     public byte[] secret(String purpose) {
         return hmac(SECRET_PREFIX, purpose.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Names the key in the metadata and in messages. It does not reveal the key, and no other key with the same one can be found. */
+    public String fingerprint() {
+        return HexFormat.of().formatHex(secret("fingerprint"), 0, FINGERPRINT_BYTES);
     }
 
     /** @param prefix different for each use of the key, so that a result for one use is invalid for the others */

@@ -22,7 +22,8 @@ public final class ClusterKeyFile {
     /**
      * Returns the secrets of a broker with TLS, and creates the file if necessary.
      *
-     * @param given secrets from the operator. They replace those in the file, which then gets a backup beside it
+     * @param given secrets from the operator. They replace those in the file, which then gets a backup beside it. A key that a
+     *     rotation has retired replaces nothing
      * @param joins whether the broker belongs to a cluster of several brokers, and so cannot create a key itself
      * @throws IOException if there are no secrets. The message tells the operator where to get them
      */
@@ -40,9 +41,17 @@ public final class ClusterKeyFile {
                             + " MILLRACE_JOIN_KEY. If no broker has that file, because the cluster is new or did not"
                             + " use TLS so far, create it on one broker with 'millrace cluster key --data DIR'");
         }
-        ClusterSecrets secrets = given.orElseGet(() -> new ClusterSecrets(ClusterKey.random(), ""));
-        if (kept.isPresent() && kept.get().containsAll(secrets)) {
-            return kept.get();
+        ClusterSecrets wanted = given.orElseGet(() -> new ClusterSecrets(ClusterKey.random(), ""));
+        ClusterSecrets secrets =
+                kept.map(present -> present.startedWith(wanted)).orElse(wanted);
+        if (secrets.hasRetired(wanted.key())) {
+            LOG.warn(
+                    "Ignoring the key in --join-key-file or MILLRACE_JOIN_KEY, because a rotation has replaced it. Update it"
+                            + " from {}: a new broker cannot join with the old key",
+                    file);
+        }
+        if (kept.equals(Optional.of(secrets))) {
+            return secrets;
         }
         if (Files.exists(file)) {
             backUp(file);

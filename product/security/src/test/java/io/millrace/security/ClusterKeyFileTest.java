@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,6 +64,26 @@ class ClusterKeyFileTest {
                     .singleElement()
                     .satisfies(backup -> assertThat(backup).hasContent(GIVEN.text()));
         }
+    }
+
+    @Test
+    void startWithTheSameJoinKeyUndoesNoStepOfARotation() throws IOException {
+        ClusterKey next = ClusterKey.random();
+        ClusterSecrets both = GIVEN.withNext(next);
+        ClusterSecrets rotated = both.withOnly(next.fingerprint());
+        for (ClusterSecrets stored : List.of(both, rotated)) {
+            ClusterKeyFile.write(meta, stored);
+            for (ClusterSecrets given : List.of(GIVEN, GIVEN.withAuthority(""), new ClusterSecrets(next, ""))) {
+                assertThat(ClusterKeyFile.open(meta, Optional.of(given), true)).isEqualTo(stored);
+            }
+        }
+        assertThat(rotated.text())
+                .startsWith(next.text())
+                .doesNotContain(GIVEN.key().text());
+
+        var otherAuthority = new ClusterSecrets(next, "another authority\n");
+        assertThat(ClusterKeyFile.open(meta, Optional.of(otherAuthority), true))
+                .isEqualTo(rotated.withAuthority("another authority\n"));
     }
 
     @Test

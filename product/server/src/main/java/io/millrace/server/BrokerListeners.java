@@ -27,6 +27,7 @@ import io.millrace.security.BrokerKey;
 import io.millrace.security.ClusterSecrets;
 import io.millrace.security.sasl.BearerTokens;
 import io.millrace.security.sasl.ConfiguredUsers;
+import io.millrace.security.tls.ClusterKeyRing;
 import io.millrace.security.tls.ListenerTls;
 import io.millrace.server.dependency.Dependencies;
 import io.millrace.server.settings.AclSettings;
@@ -245,6 +246,11 @@ final class BrokerListeners implements AutoCloseable {
     @Nullable
     BrokerKey brokerKey() {
         return brokerKey;
+    }
+
+    /** Empty if no listener uses TLS. */
+    Optional<ClusterKeyRing> clusterKeys() {
+        return Optional.ofNullable(tls).map(TlsSetup::keys);
     }
 
     /** For the connections to other brokers. Null if no listener uses TLS. */

@@ -2,6 +2,8 @@ package io.millrace.server;
 
 import io.millrace.admin.AdoptOperation;
 import io.millrace.admin.RestoredTopicHold;
+import io.millrace.admin.key.LocalKeys;
+import io.millrace.admin.key.RotationDriver;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.LocalRequests;
 import io.millrace.broker.api.RequestDispatcher;
@@ -563,7 +565,8 @@ final class BrokerStartup {
                         schemasOfRecords(registry),
                         services.replication().waits()::writtenBytes)),
                 standby.guard(network.listeners().changes(broker.metadata(), broker.brokerId(), blocking), blocking),
-                network.listeners().administrators());
+                network.listeners().administrators(),
+                new LocalKeys(broker.metadata(), network.listeners().clusterKeys()));
     }
 
     /** A search decodes records with the registry that the console shows. */
@@ -608,6 +611,7 @@ final class BrokerStartup {
             warmUp.finish(metadata.log()::image, metadata.brokerId());
         }
         metadata.node().serve(storage.logDirs(), network.server(), work(network, brokers));
+        followKeyRotations(extensions.keys(), operations);
         return dispatcher;
     }
 
@@ -616,6 +620,13 @@ final class BrokerStartup {
         var traffic = network.server().traffic();
         return new WorkSources(
                 waits::takeLongest, waits::writtenBytes, () -> traffic.receivedBytes() + traffic.sentBytes());
+    }
+
+    private void followKeyRotations(LocalKeys keys, OperationDispatcher operations) {
+        if (keys.ring().isPresent()) {
+            new RotationDriver(keys, operations.asBroker(), config.hasTlsBetweenBrokers())
+                    .runOn(openTimer("key-rotation"));
+        }
     }
 
     private void sweepDeletedTopics(Metadata metadata, Storage storage, ClusterActivity activity) {

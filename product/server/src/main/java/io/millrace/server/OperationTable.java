@@ -22,6 +22,10 @@ import io.millrace.admin.connector.DescribeConnectorOffsetsOperation;
 import io.millrace.admin.connector.DescribeConnectorsOperation;
 import io.millrace.admin.connector.ListConnectorClassesOperation;
 import io.millrace.admin.connector.WorkerRequests;
+import io.millrace.admin.key.CheckKeysOperation;
+import io.millrace.admin.key.DescribeKeyRotationOperation;
+import io.millrace.admin.key.RotateKeyOperation;
+import io.millrace.admin.key.StoreKeyOperation;
 import io.millrace.admin.table.CommitTableOperation;
 import io.millrace.admin.table.DeleteTableOperation;
 import io.millrace.admin.table.DescribeTablesOperation;
@@ -99,6 +103,7 @@ final class OperationTable {
         all.add(new AwaitRecordsOperation(shares.requests()));
         all.add(new CancelMovesOperation(log));
         all.add(new ChangeConnectorOperation(workers));
+        all.add(new CheckKeysOperation(extensions.keys()));
         all.add(new CheckPasswordsOperation(log));
         all.add(new CommitTableOperation(log));
         all.add(new CountDeadLettersOperation(shares.deadLetters()));
@@ -109,6 +114,7 @@ final class OperationTable {
         all.add(CheckConnectorOperation.validation(workers));
         all.add(CheckConnectorOperation.comparison(workers));
         all.add(new DescribeFailoverOperation(log));
+        all.add(new DescribeKeyRotationOperation(extensions.keys()));
         all.add(new DescribeLoginOperation(log));
         all.add(new DescribeMovesOperation(log));
         all.add(new DescribeRecordTimesOperation(log, metadata.config()));
@@ -131,10 +137,12 @@ final class OperationTable {
         all.add(new RedriveOperation(shares.states(), shares.requests(), shares.latest()));
         all.add(new RegistryOperation(extensions.registry()));
         all.add(new ResetOffsetsOperation(log, services.components().groups()));
+        all.add(new RotateKeyOperation(extensions.keys()));
         all.add(new SetFailoverClusterOperation());
         all.add(new SettleRecordsOperation(shares.requests()));
         all.add(new ShareCountsOperation(shares.states(), shares.requests(), shares.latest()));
         all.add(new StartQueueOperation(services.components().groups(), shares.states()));
+        all.add(new StoreKeyOperation(extensions.keys()));
         all.add(new UndeleteOperation(log, new TeamRanges(metadata.config()), jobs));
         for (VerifyCall.Target target : VerifyCall.Target.values()) {
             all.add(new VerifyOperation(activity, target));

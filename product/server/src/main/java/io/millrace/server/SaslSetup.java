@@ -54,7 +54,11 @@ final class SaslSetup {
                 mechanisms(config, listener.name()),
                 sessionMsMax(config),
                 new SaslServers(
-                        new UserCredentials(() -> image.get().users(), tls == null ? RANDOM_KEY : tls.clusterKey()),
+                        tls == null
+                                ? new UserCredentials(() -> image.get().users(), RANDOM_KEY)
+                                : new UserCredentials(
+                                        () -> image.get().users(),
+                                        () -> tls.keys().secrets().key()),
                         ListenerConfigParser.configuredUsers(
                                 listener.name(), config.properties().values()),
                         tokens,

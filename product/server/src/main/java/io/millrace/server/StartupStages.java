@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.admin.key.LocalKeys;
 import io.millrace.broker.access.Administrators;
 import io.millrace.broker.api.ChangeSubmitter;
 import io.millrace.broker.api.LocalRequests;
@@ -65,5 +66,6 @@ final class StartupStages {
             List<Operation<?, ?>> copies,
             List<Operation<?, ?>> searches,
             ChangeSubmitter changes,
-            Administrators administrators) {}
+            Administrators administrators,
+            LocalKeys keys) {}
 }

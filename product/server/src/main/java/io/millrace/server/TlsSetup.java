@@ -7,11 +7,11 @@ import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.network.TlsListener;
-import io.millrace.security.ClusterKey;
 import io.millrace.security.ClusterKeyFile;
 import io.millrace.security.ClusterSecrets;
 import io.millrace.security.tls.BrokerTls;
 import io.millrace.security.tls.ClusterIssuedCertificate;
+import io.millrace.security.tls.ClusterKeyRing;
 import io.millrace.security.tls.ListenerTls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,33 +25,31 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 /** Sets up TLS for listeners and between brokers. This class is loaded only if a listener uses TLS. */
 final class TlsSetup {
     private final BrokerConfig config;
-    private final BrokerTls brokers;
-    /** By the name of the listener. Guarded by this object, as the field below. */
+    private final ClusterKeyRing keys;
+    /** By the name of the listener. Guarded by this object. */
     private final Map<String, ListenerTls> clients = new HashMap<>();
-
-    private ClusterSecrets secrets;
 
     /** @throws IOException if this broker needs the cluster key and does not have it */
     TlsSetup(BrokerConfig config) throws IOException {
         this.config = config;
-        this.secrets = ClusterKeyFile.open(
+        ClusterSecrets secrets = ClusterKeyFile.open(
                 config.metadataDirectory(),
                 config.joinKey(),
                 config.hasTlsBetweenBrokers() && config.node().isMember());
-        this.brokers = new BrokerTls(secrets.key());
+        this.keys = new ClusterKeyRing(config.metadataDirectory(), secrets);
     }
 
-    synchronized ClusterKey clusterKey() {
-        return secrets.key();
+    ClusterKeyRing keys() {
+        return keys;
     }
 
     BrokerTls brokers() {
-        return brokers;
+        return keys.brokers();
     }
 
     /** @throws IOException if the listener's certificate cannot be used */
     TlsListener listener(ListenerConfig listener) throws IOException {
-        return new TlsListener(clients(listener), brokers);
+        return new TlsListener(clients(listener), brokers());
     }
 
     /** The TLS of a listener, which need not be open yet. It starts with the stores of the configuration file. */
@@ -112,17 +110,21 @@ final class TlsSetup {
      * it.
      */
     private Path clusterIssuedCertificate(ListenerConfig listener) throws IOException {
-        if (secrets.authority().isEmpty()) {
+        if (keys.secrets().authority().isEmpty()) {
             if (config.node().isMember()) {
-                throw new IOException("Listener " + listener.name() + " has no certificate (ssl.keystore.location), and"
-                        + " this broker's copy of the cluster key lacks the authority that issues one. Copy the file"
-                        + " meta/cluster.key from a broker that has a certificate of the cluster. If there is none, run"
-                        + " 'millrace cluster key --data DIR' for one broker, and copy its file to the others");
+                throw new IOException(
+                        "Listener " + listener.name() + " has no certificate, and this broker's copy of the"
+                                + " cluster key lacks the authority that issues one. If the other brokers have certificates of your"
+                                + " own authority, give this one such a certificate with --set ssl.keystore.location=FILE."
+                                + " Otherwise copy the file meta/cluster.key from a broker that has a certificate of the cluster."
+                                + " If there is none, run 'millrace cluster key --data DIR' for one broker, and copy its file to"
+                                + " the others");
             }
-            secrets = new ClusterSecrets(secrets.key(), ClusterIssuedCertificate.authority());
-            ClusterKeyFile.write(config.metadataDirectory(), secrets);
+            String authority = ClusterIssuedCertificate.authority();
+            keys.change(secrets -> secrets.withAuthority(authority));
         }
-        return ClusterIssuedCertificate.of(config.metadataDirectory(), secrets.authority(), hosts());
+        return ClusterIssuedCertificate.of(
+                config.metadataDirectory(), keys.secrets().authority(), hosts());
     }
 
     /** All names and addresses that clients may use for this broker. */

@@ -198,6 +198,7 @@ final class RouteCases {
         for (String name : words("""
                 DescribeFailover SetFailoverCluster
                 AdoptTopic CancelMoves DescribeMoves DiscardUnknownLogs FreeDeletedTopic GiveUpOffsets SetMaintenance RequestMoves AppendMoves PinTopic
+                RotateClusterKey DescribeKeyRotation CheckClusterKeys StoreClusterKey
                 UndeleteTopic AwaitRecords ListDeadLetters RedriveDeadLetters SettleRecords StartQueue CountDeadLetters CountShareRecords
                 ListUnfinishedJobs FindGivenUpJobs AlterUserGroups DescribeUserGroups CheckPasswords DescribeTeams ExpireTransactionalIds
                 DescribeLogin DescribeRecordTimes FindReadEnds Report.dependencies Reassign ResetOffsets PurgeCopy

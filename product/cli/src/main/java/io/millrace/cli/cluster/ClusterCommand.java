@@ -18,6 +18,7 @@ import picocli.CommandLine.Command;
             ClusterVerifyCommand.class,
             ClusterAddCommand.class,
             ClusterKeyCommand.class,
+            ClusterRotateKeyCommand.class,
             ClusterRebalanceCommand.class,
             ClusterMaintenanceCommand.class,
             ClusterSafeToStopCommand.class,

@@ -21,7 +21,8 @@ import picocli.CommandLine.Command;
             brokers of a new cluster start at the same time.
 
             Run it once, for one broker and as that broker's user. Copy the file to the other
-            brokers. An existing key is kept. The key is not printed.\
+            brokers. An existing key is kept. The key is not printed. To replace the key of a
+            running cluster, use 'millrace cluster rotate-key'.\
             """,
         footer = """
             Examples:
@@ -49,7 +50,7 @@ final class ClusterKeyCommand extends DataDirectoryCommand {
         if (!secrets.authority().isEmpty()) {
             return false;
         }
-        ClusterKeyFile.write(metaDirectory, new ClusterSecrets(secrets.key(), ClusterIssuedCertificate.authority()));
+        ClusterKeyFile.write(metaDirectory, secrets.withAuthority(ClusterIssuedCertificate.authority()));
         return true;
     }
 

@@ -57,7 +57,8 @@ class StateFieldsTest {
                         "34 String (long long)",
                         "35 Integer (Map<String String>)",
                         "40 String (String String String String (String String String boolean String) String String"
-                                + " (long long long long long long) String)");
+                                + " (long long long long long long) String)",
+                        "50 () (long int long DISTRIBUTING|RETIRING|DONE String List<Integer>)");
     }
 
     private static String layout(Type type) {

@@ -1,7 +1,9 @@
 package io.millrace.network.peer;
 
+import io.millrace.network.KeyedChannels;
 import io.millrace.network.TlsInput;
 import io.millrace.network.frame.TlsHandler;
+import io.millrace.security.ClusterKey;
 import io.millrace.security.ClusterKey.End;
 import io.millrace.security.tls.BrokerTls;
 import io.netty.buffer.ByteBuf;
@@ -12,6 +14,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -60,8 +63,8 @@ final class BrokerAuthClient extends ChannelInboundHandlerAdapter {
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws IOException {
         if (event instanceof SslHandshakeCompletionEvent completed && completed.isSuccess()) {
             encrypted = true;
-            var _ = context.writeAndFlush(Unpooled.wrappedBuffer(
-                    tls.greeting(End.CLIENT, handler.engine().getSession())));
+            var _ = context.writeAndFlush(
+                    Unpooled.wrappedBuffer(tls.greeting(handler.engine().getSession())));
         }
         context.fireUserEventTriggered(event);
     }
@@ -72,7 +75,12 @@ final class BrokerAuthClient extends ChannelInboundHandlerAdapter {
         received.readBytes(proof, Math.min(proof.writableBytes(), received.readableBytes()));
         if (proof.isWritable()) {
             received.release();
-        } else if (tls.isGreeting(proof.array(), End.SERVER, handler.engine().getSession())) {
+            return;
+        }
+        Optional<ClusterKey> key =
+                tls.provenKey(proof.array(), End.SERVER, handler.engine().getSession());
+        if (key.isPresent()) {
+            KeyedChannels.closeWithKey(tls, key.get(), context.channel());
             context.pipeline().remove(this);
             context.fireChannelRead(received);
             authenticated.complete(null);

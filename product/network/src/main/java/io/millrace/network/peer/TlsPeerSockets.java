@@ -1,5 +1,6 @@
 package io.millrace.network.peer;
 
+import io.millrace.security.ClusterKey;
 import io.millrace.security.ClusterKey.End;
 import io.millrace.security.tls.BrokerTls;
 import java.io.EOFException;
@@ -9,16 +10,21 @@ import java.io.OutputStream;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
+import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates blocking TLS sockets to other brokers. A socket is connected when both ends have proved to each other that
  * they know the cluster key. Safe for any thread.
  */
 public final class TlsPeerSockets implements Supplier<Socket> {
+    private static final Logger LOG = LoggerFactory.getLogger(TlsPeerSockets.class);
+
     private final BrokerTls tls;
     private final boolean toMembers;
 
@@ -52,16 +58,46 @@ public final class TlsPeerSockets implements Supplier<Socket> {
         return new AuthenticatedSocket();
     }
 
+    /** The socket below TLS, which is closed when a rotation retires the key of its login. */
+    private final class KeyedSocket extends Socket {
+        private volatile Runnable ended = () -> {};
+
+        void closeWith(ClusterKey key) {
+            ended = tls.loggedIn(key, this::closeForRotation);
+            if (isClosed()) {
+                ended.run();
+            }
+        }
+
+        private void closeForRotation() {
+            try {
+                close();
+            } catch (IOException e) {
+                LOG.warn("Cannot close the connection to {}, whose key is retired", getRemoteSocketAddress(), e);
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            try {
+                super.close();
+            } finally {
+                ended.run();
+            }
+        }
+    }
+
     private final class AuthenticatedSocket extends DelegatingSocket {
-        private final Socket plain = new Socket();
+        private final KeyedSocket plain = new KeyedSocket();
         private volatile @Nullable SSLSocket encrypted;
 
         @Override
         public void connect(SocketAddress address, int timeoutMs) throws IOException {
             SSLSocket socket = open(address, timeoutMs);
-            socket.getOutputStream().write(tls.greeting(End.CLIENT, socket.getSession()));
+            socket.getOutputStream().write(tls.greeting(socket.getSession()));
             byte[] proof = socket.getInputStream().readNBytes(BrokerTls.GREETING_BYTES);
-            if (!tls.isGreeting(proof, End.SERVER, socket.getSession())) {
+            Optional<ClusterKey> key = tls.provenKey(proof, End.SERVER, socket.getSession());
+            if (key.isEmpty()) {
                 IOException otherKey = new OtherKeyException();
                 if (toMembers) {
                     call(address, timeoutMs, otherKey);
@@ -69,6 +105,7 @@ public final class TlsPeerSockets implements Supplier<Socket> {
                 throw otherKey;
             }
             plain.setSoTimeout(0);
+            plain.closeWith(key.get());
             encrypted = socket;
         }
 

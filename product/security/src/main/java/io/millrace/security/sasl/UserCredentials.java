@@ -28,7 +28,7 @@ public final class UserCredentials {
     private static final String SECRET_PURPOSE = "salts of strangers";
 
     private final Supplier<PMap<String, PMap<ScramMechanism, StoredScramCredential>>> users;
-    private final byte[] secret;
+    private final Supplier<ClusterKey> key;
 
     /**
      * @param users returns the current users
@@ -36,8 +36,14 @@ public final class UserCredentials {
      *     users
      */
     public UserCredentials(Supplier<PMap<String, PMap<ScramMechanism, StoredScramCredential>>> users, ClusterKey key) {
+        this(users, () -> key);
+    }
+
+    /** The same with a key that a rotation can replace. */
+    public UserCredentials(
+            Supplier<PMap<String, PMap<ScramMechanism, StoredScramCredential>>> users, Supplier<ClusterKey> key) {
         this.users = users;
-        this.secret = key.secret(SECRET_PURPOSE);
+        this.key = key;
     }
 
     public boolean contains(String name) {
@@ -67,12 +73,14 @@ public final class UserCredentials {
     private StoredScramCredential unknownUser(String name, ScramMechanism mechanism) {
         try {
             ScramFormatter formatter = Passwords.formatter(mechanism);
+            byte[] secret = key.get().secret(SECRET_PURPOSE);
             byte[] nameHash = formatter.hmac(secret, name.getBytes(StandardCharsets.UTF_8));
             String salt = new BigInteger(1, nameHash)
                     .mod(BigInteger.ONE.shiftLeft(SALT_BITS))
                     .toString(SALT_RADIX);
-            byte[] key = formatter.hmac(secret, nameHash);
-            return new StoredScramCredential(Passwords.ITERATIONS_MIN, salt.getBytes(StandardCharsets.UTF_8), key, key);
+            byte[] stored = formatter.hmac(secret, nameHash);
+            return new StoredScramCredential(
+                    Passwords.ITERATIONS_MIN, salt.getBytes(StandardCharsets.UTF_8), stored, stored);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("The JDK must support " + mechanism, e);
         }

@@ -5,9 +5,14 @@ import io.millrace.security.ClusterKey.End;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
@@ -31,6 +36,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * The proof covers the channel binding of this connection (RFC 9266, which needs TLS 1.3). A man in the middle has two
  * connections, with different bindings, and cannot forward a proof.
  *
+ * <p>During a rotation, a broker has two keys. It then connects with the magic MRPEtwo1 and the first 16 bytes of the proof of each key.
+ * The other broker answers with the newest key that both have.
+ *
  * <p>A broker that finds another key at the address of a member of its cluster says so on a new connection, with the magic MRPEcal1 and
  * zeros for a proof. That member may have lost its data directory, and the key with it. Safe for any thread.
  */
@@ -51,20 +59,25 @@ public final class BrokerTls {
     /** Error message if the other broker closes the connection after the greeting, or sends a wrong proof. */
     public static final String OTHER_KEY =
             "its cluster has another key than this broker. Start this broker with a copy of"
-                    + " that cluster's meta/cluster.key, in --join-key-file or MILLRACE_JOIN_KEY";
+                    + " that cluster's meta/cluster.key, in --join-key-file or MILLRACE_JOIN_KEY. A copy from before a"
+                    + " rotation of the key no longer works";
 
     static final String[] PROTOCOLS = {"TLSv1.3"};
 
     private static final long MAGIC = 0x4d525045_6b657931L;
+    private static final long TWO_KEYS_MAGIC = 0x4d525045_74776f31L;
     private static final long CALL_MAGIC = 0x4d525045_63616c31L;
     private static final String CHANNEL_BINDING = "EXPORTER-Channel-Binding";
     private static final int CHANNEL_BINDING_BYTES = 32;
 
-    private final ClusterKey key;
+    private final Set<Login> logins = ConcurrentHashMap.newKeySet();
+    private volatile List<ClusterKey> keys;
     private final SSLContext context;
 
+    private record Login(ClusterKey key, Runnable close) {}
+
     public BrokerTls(ClusterKey key) {
-        this.key = key;
+        this.keys = List.of(key);
         try {
             context = SSLContext.getInstance(PROTOCOLS[0]);
             context.init(null, new TrustManager[] {new TrustAll()}, new SecureRandom());
@@ -92,11 +105,20 @@ public final class BrokerTls {
         return from;
     }
 
-    /** Creates the greeting of this broker. */
-    public byte[] greeting(End self, SSLSession session) throws SSLException {
+    /** Creates the greeting of the broker that connects. */
+    public byte[] greeting(SSLSession session) throws SSLException {
+        List<ClusterKey> valid = keys;
+        byte[] binding = channelBinding(session);
+        ByteBuffer greeting = ByteBuffer.allocate(GREETING_BYTES).putLong(valid.size() == 1 ? MAGIC : TWO_KEYS_MAGIC);
+        valid.forEach(key -> greeting.put(key.proof(End.CLIENT, binding), 0, ClusterKey.PROOF_BYTES / valid.size()));
+        return greeting.array();
+    }
+
+    /** Creates the greeting of the broker that accepts, with the key that the other one has proved. */
+    public static byte[] answer(ClusterKey key, SSLSession session) throws SSLException {
         return ByteBuffer.allocate(GREETING_BYTES)
                 .putLong(MAGIC)
-                .put(key.proof(self, channelBinding(session)))
+                .put(key.proof(End.SERVER, channelBinding(session)))
                 .array();
     }
 
@@ -105,15 +127,51 @@ public final class BrokerTls {
         return ByteBuffer.allocate(GREETING_BYTES).putLong(CALL_MAGIC).array();
     }
 
-    /** Whether a received greeting proves that the other end knows the cluster key. */
-    public boolean isGreeting(byte[] greeting, End other, SSLSession session) throws SSLException {
-        ByteBuffer received = ByteBuffer.wrap(greeting);
-        if (greeting.length != GREETING_BYTES || received.getLong() != MAGIC) {
-            return false;
+    /** Returns the newest valid key that a received greeting proves; empty if it proves none. */
+    public Optional<ClusterKey> provenKey(byte[] greeting, End other, SSLSession session) throws SSLException {
+        long magic =
+                greeting.length == GREETING_BYTES ? ByteBuffer.wrap(greeting).getLong() : 0;
+        if (magic != MAGIC && magic != TWO_KEYS_MAGIC) {
+            return Optional.empty();
         }
-        byte[] proof = new byte[ClusterKey.PROOF_BYTES];
-        received.get(proof);
-        return key.isProof(proof, other, channelBinding(session));
+        int proofBytes = magic == MAGIC ? ClusterKey.PROOF_BYTES : ClusterKey.PROOF_BYTES / 2;
+        byte[] binding = channelBinding(session);
+        for (ClusterKey key : keys) {
+            byte[] expected = Arrays.copyOf(key.proof(other, binding), proofBytes);
+            for (int start = Long.BYTES; start < GREETING_BYTES; start += proofBytes) {
+                if (MessageDigest.isEqual(expected, Arrays.copyOfRange(greeting, start, start + proofBytes))) {
+                    return Optional.of(key);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Registers a connection, so that it ends when its key is no longer valid. That may be the case already.
+     *
+     * @param close closes the connection. It must not block
+     * @return the action that the caller runs when the connection has ended
+     */
+    public Runnable loggedIn(ClusterKey key, Runnable close) {
+        var login = new Login(key, close);
+        logins.add(login);
+        if (!keys.contains(key)) {
+            close.run();
+        }
+        return () -> logins.remove(login);
+    }
+
+    /**
+     * Replaces the valid keys, and closes the connections that have logged in with any other.
+     *
+     * @param valid one key or two, newest first
+     */
+    void use(List<ClusterKey> valid) {
+        keys = List.copyOf(valid);
+        logins.stream()
+                .filter(login -> !valid.contains(login.key()))
+                .forEach(login -> login.close().run());
     }
 
     private static byte[] channelBinding(SSLSession session) throws SSLException {

@@ -3,7 +3,9 @@
  *
  * <pre>
  * ListenerTls               certificate of a listener, and authentication of clients by certificate
+ * CertificateAuthorities    chooses the certificate that a client file trusts
  * BrokerTls                 authentication between brokers by cluster key
+ * ClusterKeyRing            the keys of a running broker, which a rotation changes
  * ClusterIssuedCertificate  certificate of a broker without a configured one, created by Keytool
  * </pre>
  */

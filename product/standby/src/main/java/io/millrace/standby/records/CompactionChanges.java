@@ -1,5 +1,6 @@
 package io.millrace.standby.records;
 
+import com.google.common.collect.Maps;
 import io.millrace.broker.api.ChangeSubmitter;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.metadata.ClusterImage;
@@ -9,6 +10,7 @@ import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.StateParts;
 import io.millrace.metadata.command.CommandProcessor;
 import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.metadata.config.StaticConfig;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.standby.EarlierCompaction;
 import io.millrace.metadata.standby.FileCompaction;
@@ -16,7 +18,9 @@ import io.millrace.metadata.state.StateChange;
 import io.millrace.security.acl.ClientAccess;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -28,6 +32,8 @@ import org.apache.kafka.common.requests.ApiError;
 /** Stores an {@link EarlierCompaction} with each change that lets a primary keep tombstones for longer, or ends compaction. Safe for any thread. */
 public record CompactionChanges(MetadataLog metadata, EffectiveConfig config, Executor blocking, ChangeSubmitter next)
         implements ChangeSubmitter {
+    private static final Set<String> FILE_KEYS = Set.of("log.cleanup.policy", "log.cleaner.delete.retention.ms");
+
     @Override
     public CompletableFuture<ApiError> submit(ClientAccess client, MetadataCommand change, boolean validateOnly) {
         if (change instanceof MetadataCommand.ChangeConfigs configs
@@ -66,7 +72,8 @@ public record CompactionChanges(MetadataLog metadata, EffectiveConfig config, Ex
     /** Returns the command with which a broker that starts records its file, and what its earlier file has let it remove. Empty if they are equal. */
     public static Optional<MetadataCommand> atStart(EffectiveConfig config, ClusterImage image, long nowMs) {
         FileCompaction before = storedFile(image, config.brokerId());
-        FileCompaction file = FileCompaction.of(config.staticConfig());
+        FileCompaction file = new FileCompaction(
+                Map.copyOf(Maps.filterKeys(config.staticConfig().values(), FILE_KEYS::contains)));
         if (!StandbyMarks.storesRoles(image) || file.equals(before)) {
             return Optional.empty();
         }
@@ -74,7 +81,7 @@ public record CompactionChanges(MetadataLog metadata, EffectiveConfig config, Ex
         state.add(StateParts.FILE_COMPACTIONS.set(config.brokerId(), file));
         if (needsEntries(image)) {
             state.addAll(entries(
-                    before.config(config.brokerId()),
+                    configOf(config.brokerId(), before),
                     image,
                     image.topics().keySet().stream(),
                     topic -> config.topicValues(image, topic),
@@ -87,9 +94,13 @@ public record CompactionChanges(MetadataLog metadata, EffectiveConfig config, Ex
     public static Optional<Long> lowestTombstoneMs(ClusterImage image, String topic) {
         return image.brokers().keySet().stream()
                 .filter(_ -> StandbyMarks.storesRoles(image))
-                .map(id -> tombstoneMs(storedFile(image, id).config(id).topicValues(image, topic)))
+                .map(id -> tombstoneMs(configOf(id, storedFile(image, id)).topicValues(image, topic)))
                 .filter(ms -> ms < Long.MAX_VALUE)
                 .min(Long::compare);
+    }
+
+    private static EffectiveConfig configOf(int brokerId, FileCompaction file) {
+        return new EffectiveConfig(brokerId, new StaticConfig(file.values(), List.of()));
     }
 
     private static FileCompaction storedFile(ClusterImage image, int brokerId) {

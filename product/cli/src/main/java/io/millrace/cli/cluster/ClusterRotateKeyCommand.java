@@ -152,7 +152,7 @@ final class ClusterRotateKeyCommand extends AdminCommand {
         String name = "Rotation " + rotation.number() + " of the cluster key, started at " + start(rotation) + ", ";
         String brokers = (rotation.waitingFor().size() == 1 ? "broker " : "brokers ")
                 + rotation.waitingFor().stream().map(String::valueOf).collect(Collectors.joining(", "));
-        String ifDown = " If a broker is down, start it, or remove it with 'millrace cluster remove'.";
+        String ifDown = " If a broker is down, start it, or remove it with 'millrace cluster remove ID'.";
         return switch (rotation.phase()) {
             case DISTRIBUTING ->
                 name + "waits for " + brokers + " to store the new key. The old key still works." + ifDown;

@@ -273,6 +273,29 @@ class RoleCommandsTest {
         assertThat(root.run("acl list --user analyst")).startsWith("No ACLs");
     }
 
+    @Test
+    void copiesNeedAPartitionerWithoutReadOnACompactedTarget() throws IOException {
+        InProcessCommands loader = createUser("loader");
+        root.run("topic create blind keyed --partitions 2 --config cleanup.policy=compact");
+        root.run("produce blind --key k --file " + write("old.txt", "old"));
+        root.run("produce keyed --key k --file " + write("new.txt", "4711"));
+        root.run("acl add --user loader --role writer --topic blind");
+        root.run("acl add --user loader --role reader --topic keyed --group loader.*");
+        String dump = write("dump.json", "{\"key\":\"k\",\"value\":\"copied\",\"partition\":1,\"offset\":0}\n");
+        String load = "produce blind --format json --file " + dump;
+
+        assertThat(loader.run(ExitCode.USAGE, load)).contains("Without Read on blind", "Add --partitioner");
+        for (String copy : List.of(load, "replay keyed --into blind")) {
+            assertThat(loader.run(ExitCode.USAGE, copy + " --keep-partitions"))
+                    .contains("Without Read on blind", "use --partitioner instead");
+        }
+        assertThat(root.run("consume blind --until-end")).doesNotContain("copied", "4711");
+
+        loader.run(load + " --partitioner crc32");
+        loader.run("replay keyed --into blind --partitioner crc32");
+        assertThat(root.run("consume blind --until-end")).contains("copied", "4711");
+    }
+
     private String query(String output, String group) {
         return "sql --file " + files.resolve("query.sql") + " --into " + output + " --group " + group;
     }

@@ -2,7 +2,9 @@ package io.millrace.sql.continuous;
 
 import static io.millrace.sql.syntax.SyntaxNodes.alias;
 
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Sets;
 import io.millrace.sql.syntax.SyntaxNodes;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -20,6 +22,10 @@ import java.util.stream.Stream;
 final class FieldEdits {
     private static final Set<String> HASHES =
             Set.of("hash", "md5", "md5_number", "md5_number_lower", "md5_number_upper", "sha1", "sha256");
+
+    /** Other calls without arguments, such as now(), are no constants. */
+    private static final Set<String> EMPTY_CONSTANTS = Set.of("list_value", "map", "json_array", "json_object");
+
     private static final String PATCH = "json_merge_patch";
     private static final List<String> ROW = List.of(RowEncoding.VALUE);
 
@@ -29,7 +35,8 @@ final class FieldEdits {
     /** DuckDB wraps the items of {@code [x FOR x IN l IF ...]} in an object with these fields, which no row has. */
     private static final Set<String> COMPREHENSION = Set.of("filter", "result");
 
-    private final Set<String> masks = new HashSet<>();
+    private final Set<String> dropped = new HashSet<>();
+    private final Set<String> overwritten = new HashSet<>();
 
     /** The fields that an edit sets, with everything in them. */
     private final Set<List<String>> replaced = new HashSet<>();
@@ -43,7 +50,12 @@ final class FieldEdits {
 
     /** Returns the masked names as the query spells them. */
     Set<String> masks() {
-        return Set.copyOf(masks);
+        return Set.copyOf(Sets.union(dropped, overwritten));
+    }
+
+    /** Returns the masked names whose fields stay in the row, with a hash, a constant or NULL. */
+    Set<String> overwritten() {
+        return Set.copyOf(overwritten);
     }
 
     /** @param isSame compares a step of the query with one of the path */
@@ -106,7 +118,7 @@ final class FieldEdits {
         boolean hasParts = star.path("relation_name").asText().isEmpty();
         SyntaxNodes.texts(star.path("exclude_list")).stream()
                 .filter(name -> !hasParts || !isPart(name))
-                .forEach(masks::add);
+                .forEach(dropped::add);
         for (JsonNode replacement : star.path("replace_list")) {
             String name = replacement.path("key").asText();
             addEdit(child(path, name), replacement.path("value"), !hasParts || !isPart(name));
@@ -124,22 +136,25 @@ final class FieldEdits {
         }
         replaced.add(path);
         if (canMask && isMask(value)) {
-            masks.add(path.getLast());
+            overwritten.add(path.getLast());
         }
     }
 
-    /** A patch is a STRUCT, a call of json_object, or JSON in text. Only its innermost fields replace something. */
+    /** A patch is a STRUCT, a call of json_object, or JSON in text. Only its innermost fields replace something, and NULL drops a field. */
     private void addPatch(JsonNode patch, List<String> path) {
         JsonLeaf.forEachToken(patch.at("/literal/text").asText(), parser -> {
             if (parser.currentToken().isScalarValue()) {
                 List<String> field = JsonLeaf.path(path, parser.getParsingContext());
                 replaced.add(field);
-                masks.add(field.getLast());
+                (parser.hasToken(JsonToken.VALUE_NULL) ? dropped : overwritten).add(field.getLast());
             }
         });
         Map<String, JsonNode> fields = fieldsOf(patch);
         fields.forEach((name, value) -> {
-            if (fieldsOf(value).isEmpty()) {
+            if (value.at("/literal/kind").asText().equals("NULL_LITERAL")) {
+                replaced.add(child(path, name));
+                dropped.add(name);
+            } else if (fieldsOf(value).isEmpty()) {
                 addEdit(child(path, name), value, true);
             } else {
                 addPatch(value, child(path, name));
@@ -161,9 +176,15 @@ final class FieldEdits {
         }
         return value.has("case_checks")
                 ? SyntaxNodes.branches(value).stream().allMatch(FieldEdits::isMask)
-                : SyntaxNodes.descendants(value)
-                        .noneMatch(node -> node.has("column_names")
-                                || node.at("/qualified_name/path").size() > 2); // as in value.name.upper()
+                : SyntaxNodes.descendants(value).noneMatch(FieldEdits::varies);
+    }
+
+    private static boolean varies(JsonNode node) {
+        return node.has("column_names")
+                || node.at("/qualified_name/path").size() > 2 // as in value.name.upper()
+                || (node.has("function_name")
+                        && SyntaxNodes.arguments(node).isEmpty()
+                        && !EMPTY_CONSTANTS.contains(node.path("function_name").asText()));
     }
 
     /** Returns the fields of a new object, or none for another expression. */

@@ -6,11 +6,13 @@ import io.millrace.sql.QueryException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -18,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stops a row that passes on something that the query masks. It examines the fields, keys and headers that the query does not name, by two
- * rules: none may have a masked name, and none may contain a masked value.
+ * rules: none may have a masked name, and none may contain a value that a mask overwrites. The values of dropped fields and those within an
+ * object are not searched for, because ordinary queries drop such data exactly where other fields repeat it.
  */
 final class MaskedValues {
     /** Shorter values are often within other texts by chance. */
@@ -35,8 +38,12 @@ final class MaskedValues {
     /** The masked names, by their {@link FieldSpellings#letters}. */
     private final Map<String, String> masks = new HashMap<>();
 
+    /** The letters of the names whose values are searched for. */
+    private final Set<String> overwritten = new HashSet<>();
+
     MaskedValues(FieldEdits edits) {
         this.edits = edits;
+        edits.overwritten().forEach(name -> overwritten.add(FieldSpellings.letters(name)));
         edits.masks().forEach(name -> masks.put(FieldSpellings.letters(name), name));
     }
 
@@ -65,7 +72,7 @@ final class MaskedValues {
      */
     void requireNoCopy(@Nullable String value, List<JsonLeaf> fields, List<JsonLeaf> copied) {
         List<JsonLeaf> masked = JsonLeaf.allOf(RowEncoding.VALUE, value).stream()
-                .filter(field -> maskOf(field).isPresent())
+                .filter(field -> hasName(field, masks.keySet()))
                 .toList();
         Map<String, JsonLeaf> searched = searched(masked);
         for (JsonLeaf part : copied) {
@@ -83,8 +90,7 @@ final class MaskedValues {
     /** Returns the texts in the value of a record that contain a masked value, each with the masked field. */
     Map<String, JsonLeaf> copiesIn(@Nullable String value) {
         List<JsonLeaf> fields = JsonLeaf.allOf(RowEncoding.VALUE, value);
-        Map<String, JsonLeaf> searched = searched(
-                fields.stream().filter(field -> maskOf(field).isPresent()).toList());
+        Map<String, JsonLeaf> searched = searched(fields);
         Map<String, JsonLeaf> copies = new HashMap<>();
         fields.stream()
                 .filter(field -> maskOf(field).isEmpty())
@@ -116,11 +122,21 @@ final class MaskedValues {
                 ? Optional.empty()
                 : field.path().stream()
                         .skip(1)
-                        .flatMap(step -> Stream.of(step, unnumbered(step)))
-                        .map(FieldSpellings::letters)
+                        .flatMap(MaskedValues::spellings)
                         .filter(masks::containsKey)
                         .findFirst()
                         .map(masks::get);
+    }
+
+    /** Ignores the names of the objects around the field. */
+    private static boolean hasName(JsonLeaf field, Set<String> names) {
+        return field.kind() != JsonLeaf.Kind.NAME
+                && field.path().size() > 1
+                && spellings(field.path().getLast()).anyMatch(names::contains);
+    }
+
+    private static Stream<String> spellings(String name) {
+        return Stream.of(name, unnumbered(name)).map(FieldSpellings::letters);
     }
 
     /** SQL appends _1 to a name that differs from another only in case. */
@@ -130,10 +146,10 @@ final class MaskedValues {
     }
 
     /** A form has + for a space, so the search does not tell them apart. */
-    private static Map<String, JsonLeaf> searched(List<JsonLeaf> masked) {
+    private Map<String, JsonLeaf> searched(List<JsonLeaf> fields) {
         Map<String, JsonLeaf> searched = new LinkedHashMap<>();
-        masked.stream()
-                .filter(secret -> secret.text().length() >= SEARCHED_LENGTH_MIN)
+        fields.stream()
+                .filter(field -> field.text().length() >= SEARCHED_LENGTH_MIN && hasName(field, overwritten))
                 .forEach(secret -> searched.putIfAbsent(secret.text().replace('+', ' '), secret));
         return searched;
     }

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
@@ -467,8 +468,8 @@ class EvaluatorsTest {
             strings = {
                 "struct_update(value, email := sha256(value.email)) AS value",
                 "struct_update(value, email := '*') AS value",
-                "value.* EXCLUDE (email)",
-                "json_merge_patch(to_json(value), '{\"email\":null}') AS value"
+                "value.* REPLACE (NULL AS email)",
+                "json_merge_patch(to_json(value), '{\"email\":\"*\"}') AS value"
             })
     void maskLeavesNoCopyOfItsValueReadable(String mask) {
         var lenient = new Evaluation(engine, evaluation.decoding(), true, true, Path.of(""), evaluation.notices());
@@ -494,18 +495,19 @@ class EvaluatorsTest {
 
     @ParameterizedTest
     @CsvSource(delimiterString = " => ", quoteCharacter = '`', textBlock = """
-            value.* EXCLUDE (card) => {'card':{'number':'4111111111111111'},'raw':'paid by 4111111111111111'}
+            value.* REPLACE (NULL AS cards) => {'cards':['4111111111111111'],'raw':'paid by 4111111111111111'}
             struct_update(value, a := 'x') AS value => {'a':4111111111111111,'b':'paid with 4111111111111111'}
             struct_update(value, a := 'x') AS value => {'a':4111111111111111,'b':4111111111111111}
             struct_update(value, a := NULL) AS value => {'a':4155550123,'b':'+14155550123'}
             value.* REPLACE (left(md5(value.a), 8) AS a) => {'a':'Anne Lee','b':'Dear Anne Lee,'}
             value.* REPLACE (CASE WHEN value.a <> '' THEN '*' END AS a) => {'a':'password','b':'/in?p=password'}
-            json_merge_patch(to_json(value), {o: {a: NULL}}) AS value => {'o':{'a':'password','b':'password'}}
-            value.* EXCLUDE (born) => {'born':'2026-01-31T10:00:00Z','at':'2026-01-31T10:00:00Z'}
-            value.* EXCLUDE (ip) => {'ip':'10.0.0.1','upstream':'10.0.0.12:8080'}
-            value.* EXCLUDE (state) => {'state':'delivered','text':'It was delivered'}
-            value.* EXCLUDE (n) => {'n':1234567890,'m':1234567890}
-            value.* EXCLUDE (before) => {'before':{'n':'ORD-12345'},'after':{'n':'ORD-12345'}}
+            json_merge_patch(to_json(value), {o: {a: '*'}}) AS value => {'o':{'a':'password','b':'password'}}
+            value.* REPLACE ([] AS a) => {'a':['password'],'b':'password'}
+            value.* REPLACE (repeat('*', 8) AS a) => {'a':'password','b':'password'}
+            value.* REPLACE (NULL AS born) => {'born':'2026-01-31T10:00:00Z','at':'2026-01-31T10:00:00Z'}
+            value.* REPLACE (md5(value.ip) AS ip) => {'ip':'10.0.0.1','upstream':'10.0.0.12:8080'}
+            value.* REPLACE ('*' AS state) => {'state':'delivered','text':'It was delivered'}
+            value.* REPLACE (0 AS n) => {'n':1234567890,'m':1234567890}
             """)
     void maskStopsAtAValueOfEightCharactersInAnotherField(String columns, String value) {
         assertThatThrownBy(() -> run("SELECT " + columns + " FROM t", records(value)))
@@ -515,7 +517,7 @@ class EvaluatorsTest {
     @ParameterizedTest
     @ValueSource(strings = {"'by':{'Ann@x.org':1}", "'by':[{'to ann@x.org':null}]", "'ann@x.org':true"})
     void maskStopsAtItsValueInTheKeysOfAMap(String field) {
-        for (String mask : List.of("value.* EXCLUDE (email)", "struct_update(value, email := '*') AS value")) {
+        for (String mask : List.of("value.* REPLACE (NULL AS email)", "struct_update(value, email := '*') AS value")) {
             assertThatThrownBy(() -> run("SELECT " + mask + " FROM t", records("{'email':'ann@x.org'," + field + "}")))
                     .hasMessageContaining("has the same value")
                     .hasMessageNotContaining("ann@x.org");
@@ -530,7 +532,7 @@ class EvaluatorsTest {
                 "'user':'Jürgen Smith','link':'/find?q=J%C3%BCrgen+Smith'"
             })
     void maskStopsAtEncodedCopies(String fields) {
-        assertThatThrownBy(() -> run("SELECT value.* EXCLUDE (user) FROM t", records('{' + fields + '}')))
+        assertThatThrownBy(() -> run("SELECT value.* REPLACE (NULL AS user) FROM t", records('{' + fields + '}')))
                 .hasMessageContaining("has the same value");
     }
 
@@ -576,6 +578,8 @@ class EvaluatorsTest {
         assertThat(run(mask, records)).hasSize(1);
         records.getFirst().headers().add("User", Utils.utf8("b"));
         assertThatThrownBy(() -> run(mask, records)).hasMessageContaining("headers.User has that name too");
+        String drop = "SELECT * REPLACE (json_merge_patch(to_json(value), {user: NULL}) AS value) FROM t";
+        assertThatThrownBy(() -> run(drop, records("{'user':'k0'}"))).hasMessageContaining("key has the same value");
         String ofKey = "SELECT * REPLACE (struct_update({user: key}, user := '*') AS key) FROM t";
         assertThatThrownBy(() -> run(ofKey, records("{'user':'a'}"))).hasMessageContaining("value.user has that name");
     }
@@ -595,11 +599,11 @@ class EvaluatorsTest {
     @CsvSource(delimiterString = " => ", quoteCharacter = '`', textBlock = """
             value.* EXCLUDE (id, country) REPLACE (value.item AS item) => {'id':1,'country':'DE','item':{'id':1,'country':'DE'},'n':1}
             struct_update(value, name := NULL, product := value.product) AS value => {'name':'Ann Smith','product':{'name':'Tea'}}
-            value.* EXCLUDE (name) => {'name':'unknown','city':'Unknown','pet':{'name':null}}
-            value.* EXCLUDE (email) => {'email':'ann@x.org','text':'100% of 5%zz %24 b%40x'}
-            value.* EXCLUDE (name) => {'name':'Paris','city':'Paris'}
-            value.* EXCLUDE (name) => {'name':'Guest','type':'guest'}
-            value.* EXCLUDE (name) => {'name':'Ed Le','item':'Red Leather Bag'}
+            value.* REPLACE (NULL AS name) => {'name':'unknown','city':'Unknown','pet':{'name':null}}
+            value.* REPLACE (NULL AS email) => {'email':'ann@x.org','text':'100% of 5%zz %24 b%40x'}
+            value.* REPLACE (NULL AS name) => {'name':'Paris','city':'Paris'}
+            value.* REPLACE (NULL AS name) => {'name':'Guest','type':'guest'}
+            value.* REPLACE (NULL AS name) => {'name':'Ed Le','item':'Red Leather Bag'}
             value.* REPLACE (0 AS salary) => {'salary':1234567,'base_salary':1234567}
             value.* EXCLUDE (email, seen) => {'email':'ann@x.org','seen':{'ann@x.org':1},'votes':{'b@y':2}}
             struct_update(value, email := '*', seen := value.seen) AS value => {'email':'ann@x.org','seen':{'ann@x.org':1}}
@@ -613,10 +617,38 @@ class EvaluatorsTest {
             value.* REPLACE (value.id::VARCHAR AS id) => {'id':12345678,'item':{'id':12345678}}
             value.* REPLACE (round(value.price * 1.19, 2) AS price) => {'price':129.99,'list_price':129.99}
             struct_update(value, price := value.price * 2) AS value => {'price':129.99,'list_price':129.99}
+            struct_update(value, updated := now()) AS value => {'updated':'2026-01-31','created':'2026-01-31'}
             value.* REPLACE (to_timestamp(value.ts / 1000) AS ts) => {'ts':1769860800000,'created_ts':1769860800000}
             """)
     void maskAcceptsShortValuesCalculationsAndFieldsThatAreKeptByName(String columns, String value) {
         assertThat(run("SELECT " + columns + " FROM t", records(value))).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = " => ", quoteCharacter = '`', textBlock = """
+            value.* EXCLUDE (before, source, sent)
+            struct_update(value, before := NULL, source := NULL) AS value
+            json_merge_patch(to_json(value), '{"before":null,"sent":null}') AS value
+            json_merge_patch(to_json(value), {source: NULL, sent: NULL}) AS value
+            """)
+    void dropsFieldsAndObjectsWhoseValuesOtherFieldsRepeat(String columns) {
+        var records = records("{'before':{'n':'ORD-12345'},'after':{'n':'ORD-12345'},"
+                + "'source':{'ts_ms':1769860800000},'ts_ms':1769860800000,'sent':1769860800000}");
+        assertThat(run("SELECT " + columns + " FROM t", records)).hasSize(1);
+        new WindowEvaluator(evaluation, Query.parse(engine, "SELECT " + columns + " FROM t"))
+                .run(RecordSource.of(records), 0, 1_000, this::send);
+        assertThat(sent).hasSize(2).allMatch(row -> row.contains("ORD-12345"));
+    }
+
+    @Test
+    void masksBothImagesOfEachChangeEvent() {
+        String mask = "SELECT * REPLACE (struct_update(value,"
+                + " before := struct_update(value.before, email := sha256(value.before.email)),"
+                + " after := struct_update(value.after, email := sha256(value.after.email))) AS value) FROM t";
+        String row = "{'id':1,'email':'ann@x.org'}";
+        BinaryOperator<String> event = (before, after) -> "{'before':" + before + ",'after':" + after + '}';
+        var records = records(event.apply("null", row), event.apply(row, row), event.apply(row, "null"), null);
+        assertThat(run(mask, records)).hasSize(4).noneMatch(written -> written.contains("@"));
     }
 
     @Test

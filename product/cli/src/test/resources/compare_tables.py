@@ -116,13 +116,10 @@ def compare(kind, cell, value, path):
     elif cell is None:
         raise AssertionError((path, value))
     elif kind.is_struct:
-        fields = {}
-        for field in kind.fields:
-            fields.setdefault((field.doc or field.name).removeprefix("Field: "), []).append(field)
+        fields = {(field.doc or field.name).removeprefix("Field: "): field for field in kind.fields}
+        assert len(fields) == len(kind.fields), (path, "A field has one column")
         assert {name for name in value if value[name] is not None} <= fields.keys(), (path, value)
-        for name, columns in fields.items():
-            # A field whose type has changed has several columns, of which only one may have the value.
-            (field,) = [column for column in columns if not is_null(column.field_type, cell[column.name])] or columns[:1]
+        for name, field in fields.items():
             compare(field.field_type, cell[field.name], value.get(name), [*path, name])
     elif isinstance(kind, types.ListType):
         for element, expected in zip(cell, value, strict=True):
@@ -137,19 +134,31 @@ def compare(kind, cell, value, path):
         assert cell == scalar(kind, value), (path, cell, value)
 
 
+def value_of(record):
+    return parse(record["value"]) if isinstance(record["value"], str) else record["value"]
+
+
+def exceeds_long(record):
+    number = Decimal(value_of(record).get("widened") or 0)
+    return number != int(number) or not -(2**63) <= number < 2**63
+
+
 def compare_rows(table, rows, directory):
     records = [parse(line) for line in (directory / "records").read_text().split("\n") if line]
     letters = [parse(line)["key"] for line in (directory / "letters").read_text().split("\n") if line]
-    assert not letters or directory.name.startswith("untidy"), "A record that fits its schema must fit the table"
-    assert len(letters) < len(records) / 4
+    if directory.name.startswith("untidy"):
+        assert len(letters) < len(records) / 4
+    elif directory.name.endswith("again"):
+        assert not letters, "The table that a dead letter advises must take all versions"
+    else:
+        assert sorted(letters) == sorted(record["key"] for record in records if exceeds_long(record)), letters
     kept = {(record["partition"], record["offset"]): record for record in records if record["key"] not in letters}
     assert places(rows) == sorted(kept) and len(kept) + len(letters) == len(records)
     own = types.StructType(*(field for field in table.schema().columns if field.doc or not field.name.startswith("kafka_")))
     for row in rows:
         record = kept[row["kafka_partition"], row["kafka_offset"]]
         assert row["kafka_key"] == record["key"] and not row["kafka_other"]
-        value = parse(record["value"]) if isinstance(record["value"], str) else record["value"]
-        compare(own, row, value, [directory.name, record["key"]])
+        compare(own, row, value_of(record), [directory.name, record["key"]])
 
 
 def leaves(struct, path=()):

@@ -33,6 +33,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
@@ -183,7 +185,7 @@ class TableCommandsTest {
     private static void compareGeneratedTables(String reader) throws Exception {
         List<String> tables = generatedTables();
         List<String> arguments =
-                new ArrayList<>(List.of(reader, catalog, "root", "secret", tables.size() == 4 ? "10" : "40"));
+                new ArrayList<>(List.of(reader, catalog, "root", "secret", tables.size() == 7 ? "10" : "40"));
         arguments.addAll(tables);
         assertThat(python("compare_tables.py", arguments)).hasLineCount(tables.size());
     }
@@ -202,11 +204,33 @@ class TableCommandsTest {
                     Path directory = cases.resolve(format + '_' + number);
                     writeInRuns(directory, format);
                     written.add(directory.toString());
+                    if (!format.equals("untidy")) {
+                        written.add(writeAgain(directory).toString());
+                    }
                 }
             }
             GENERATED.addAll(written);
         }
         return GENERATED;
+    }
+
+    /** Returns the option that the first dead letter of a table advises. */
+    private static String advisedColumns(String table) {
+        String letters = root.run("consume dlq." + table + "-table --until-end --json");
+        Matcher advice = Pattern.compile("has changed the type of the field.*?--column '([^']+)'")
+                .matcher(letters);
+        assertThat(advice.find()).as(letters).isTrue();
+        return " --column " + advice.group(1);
+    }
+
+    /** Follows the advice for the field whose type has changed. Returns the directory of the new table. */
+    private static Path writeAgain(Path directory) throws IOException {
+        String topic = String.valueOf(directory.getFileName());
+        Path again = Files.createDirectory(directory.resolveSibling(topic + "_again"));
+        root.run(create(topic + "_again") + " --once --topic " + topic + advisedColumns(topic));
+        Files.copy(directory.resolve("records"), again.resolve("records"));
+        Files.createFile(again.resolve("letters"));
+        return again;
     }
 
     /** The second run merges two files, and the third leaves its own, so that filters meet the bounds of both kinds. */
@@ -353,43 +377,57 @@ class TableCommandsTest {
     }
 
     @Test
-    void followsThePromotionsOfAvro() throws IOException {
-        root.run("topic create promoted");
-        String copy = create("promoted_copy") + " --once";
+    void promotedValueThatItsColumnCannotHoldIsADeadLetterWithAdviceThatWorks() throws IOException {
+        root.run("topic create promoted --partitions 1");
         String query = "SELECT value.n FROM promoted";
-        String chosen = create("promoted_chosen") + " --topic promoted --once --column n=long";
         writeWithSchema(
                 "promoted",
                 "avro",
                 avro("'long'", "'string'", "'bytes'", "'int'"),
-                "{'n':9007199254740993,'s':'a','b':'AP8=','o':{'l':[1]}}");
-        root.run(copy, "--sql", query);
-        root.run("schema register promoted-value " + file(avro("'double'", "'bytes'", "'string'", "'float'")));
-        produce(
-                "promoted --schema promoted-value",
-                "{'n':12.5,'s':'AP8=','b':'abc','o':{'l':[2,0.5]}}",
-                "{'n':3,'s':'YQ==','b':'','o':{'l':[]}}");
-        assertThat(root.run(create("promoted") + " --once"))
-                .contains("new column n_double")
-                .doesNotContain("lacks");
+                "{'n':1,'s':'a','b':'AP8=','o':{'l':[1]}}");
+        root.run(create("promoted_copy") + " --once", "--sql", query);
+        writeWithSchema(
+                "promoted",
+                "avro",
+                avro("'double'", "'bytes'", "'string'", "'float'"),
+                "{'n':12.5,'s':'YQ==','b':'','o':{'l':[]}}",
+                "{'n':12.0,'s':'AP8=','b':'abc','o':{'l':[2]}}",
+                "{'n':3,'s':'YQ==','b':'','o':{'l':[0.5]}}");
         assertThat(rows("promoted"))
                 .containsExactly(
-                        "{'n':9007199254740993,'s':'a','b':'AP8=','o':{'l':[1]}}",
-                        "{'s':'base64:AP8=','b':'YWJj','o':{'l_list':[2.0,0.5]},'n_double':12.5}",
-                        "{'n':3,'s':'a','b':'','o':{'l':[]}}");
-        root.run(copy, "--sql", query);
-        assertThat(rows("promoted_copy")).containsExactly("{'n':9007199254740993}", "{'n_double':12.5}", "{'n':3}");
+                        "{'n':1,'s':'a','b':'AP8=','o':{'l':[1]}}",
+                        "{'n':12,'s':'base64:AP8=','b':'YWJj','o':{'l':[2]}}");
+        assertThat(status("promoted").path("deadLetters").asInt()).isEqualTo(2);
+        String advised = advisedColumns("promoted");
+        assertThat(advised).isEqualTo(" --column n=double,o.l.element=double");
+        for (int run = 0; run < 2; run++) {
+            assertThat(root.run(create("promoted_again") + " --topic promoted --once" + advised))
+                    .contains("has 4 row(s)");
+        }
+        assertThat(root.run("sql --json", "SELECT sum(n) AS n, sum(o.l[1]) AS l FROM iceberg.promoted_again"))
+                .isEqualTo("{\"n\":28.5,\"l\":3.5}\n");
 
-        root.run(create("promoted_late") + " --topic promoted --once");
-        assertThat(root.run(
-                        "sql --json", "SELECT list(n ORDER BY n) AS n, max(n_long) AS id FROM iceberg.promoted_late"))
-                .isEqualTo("{\"n\":[3.0,12.5,null],\"id\":9007199254740993}\n");
-        assertThat(root.run(chosen)).contains("has 2 row(s)", "lacks 1 record(s)");
+        assertThat(root.run(create("promoted_copy") + " --once", "--sql", query))
+                .contains("has 3 row(s)", "lacks 1 record(s)");
+        root.run(create("promoted_copy2") + " --once" + advisedColumns("promoted_copy"), "--sql", query);
+        assertThat(rows("promoted_copy2")).containsExactly("{'n':1.0}", "{'n':12.5}", "{'n':12.0}", "{'n':3.0}");
     }
 
     @Test
-    void followsTheCompatibleTypesOfProtobufAndJsonSchema() throws IOException {
-        root.run("topic create wire widened");
+    void newTableOverTwoVersionsRoundsNoInteger() throws IOException {
+        root.run("topic create ids --partitions 1");
+        String object = "{'type':'object','properties':{'n':{'type':%1$s},'m':{'type':%1$s}}}";
+        writeWithSchema("ids", "json", object.formatted("'integer'"), "{'n':9007199254740993,'m':1}");
+        writeWithSchema("ids", "json", object.formatted("'number'"), "{'n':12.5,'m':0.5}");
+        root.run(create("ids_late") + " --topic ids --once");
+        assertThat(rows("ids_late")).containsExactly("{'n':'9007199254740993','m':1.0}", "{'n':'12.5','m':0.5}");
+        assertThat(root.run(create("ids_chosen") + " --topic ids --once --column n=double"))
+                .contains("lacks 1 record(s)", "--column 'n=string'");
+    }
+
+    @Test
+    void advisesOneTableForAllChangedFieldsOfProtobuf() throws IOException {
+        root.run("topic create wire --partitions 1");
         String message =
                 "syntax = 'proto3'; enum E { X = 0; Y = 1; } message P { %s n = 1; %s on = 2; %s e = 3; %s s = 4; }";
         writeWithSchema(
@@ -402,20 +440,11 @@ class TableCommandsTest {
                 "protobuf",
                 message.formatted("uint64", "int32", "E", "bytes"),
                 "{'n':18446744073709551615,'on':7,'e':'Y','s':'Yg=='}");
-        assertThat(rows("wire"))
+        assertThat(rows("wire")).containsExactly("{'n':-1,'on':true,'e':1,'s':'a'}");
+        root.run(create("wire_again") + " --topic wire --once" + advisedColumns("wire"));
+        assertThat(rows("wire_again"))
                 .containsExactly(
-                        "{'n':-1,'on':true,'e':1,'s':'a'}",
-                        "{'s':'b','n_decimal':18446744073709551615,'on_long':7,'e_string':'Y'}");
-
-        String object = "{'type':'object','properties':{'n':{'type':%s}}}";
-        writeWithSchema("widened", "json", object.formatted("'integer'"), "{'n':3}");
-        writeWithSchema("widened", "json", object.formatted("'number'"), "{'n':12.5}");
-        produce("widened", "{'n':0.5}", "{'n':'plain JSON, which no schema allows'}");
-        root.run(create("widened") + " --once");
-        writeWithSchema("widened", "json", object.formatted("['number','string']"), "{'n':'-'}", "{'n':4}");
-        assertThat(rows("widened"))
-                .containsExactly("{'n':3}", "{'n_double':12.5}", "{'n_double':0.5}", "{'n_string':'-'}", "{'n':4}");
-        assertThat(status("widened").path("deadLetters").asInt()).isOne();
+                        "{'n':-1,'on':'true','e':'1','s':'a'}", "{'n':18446744073709551615,'on':'7','e':'Y','s':'b'}");
     }
 
     @Test

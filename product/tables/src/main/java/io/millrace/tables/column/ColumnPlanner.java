@@ -1,6 +1,5 @@
 package io.millrace.tables.column;
 
-import io.millrace.system.UntrustedText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -9,7 +8,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.types.Type;
@@ -33,7 +31,6 @@ final class ColumnPlanner {
 
     private final Map<Integer, FieldSample> samples;
     private final Schema schema;
-    private final List<String> notes = new ArrayList<>();
     private int lastId;
     private int fieldsLeft = FIELDS_MAX;
     private int charsLeft = CHARS_MAX;
@@ -87,34 +84,15 @@ final class ColumnPlanner {
     private void addFields(FieldSample object, List<Types.NestedField> fields, boolean isRow) {
         Set<String> taken = new HashSet<>();
         fields.forEach(field -> taken.add(field.name().toLowerCase(Locale.ROOT)));
-        BiConsumer<String, Map.Entry<String, FieldSample>> add = (wanted, field) -> {
-            String source = field.getKey();
-            if (!field.getValue().isEmpty()
-                    && fieldsLeft >= IDS_OF_FIELD_MAX
-                    && charsLeft > wanted.length() + source.length()) {
-                String name = freeName(wanted, taken, isRow);
+        object.fields().forEach((source, sample) -> {
+            if (!sample.isEmpty() && fieldsLeft >= IDS_OF_FIELD_MAX && charsLeft > 2 * source.length()) {
+                String name = freeName(source, taken, isRow);
                 String comment = name.equals(source) ? null : ColumnTree.RENAMED + source;
                 charsLeft -= name.length() + (comment == null ? 0 : comment.length());
                 int id = nextId();
-                fields.add(Types.NestedField.optional(id, name, type(field.getValue()), comment));
+                fields.add(Types.NestedField.optional(id, name, type(sample), comment));
             }
-        };
-        object.fields().entrySet().forEach(field -> add.accept(field.getKey(), field));
-        for (Map.Entry<String, FieldSample> field : object.retyped().entrySet()) {
-            String type = field.getValue().scalarType().typeId().name().toLowerCase(Locale.ROOT);
-            int before = fields.size();
-            add.accept(field.getKey() + '_' + type, field);
-            if (fields.size() > before) {
-                notes.add("The field " + UntrustedText.oneLine(field.getKey()) + " has a new type, and a column keeps"
-                        + " its type. Values that its older columns cannot hold go into the new column "
-                        + fields.getLast().name() + '.');
-            }
-        }
-    }
-
-    /** Sentences about the further columns that {@link #plan} has given to fields. */
-    List<String> notes() {
-        return notes;
+        });
     }
 
     /** Engines ignore the case of names, and Iceberg reads a dot as a step into a struct. */

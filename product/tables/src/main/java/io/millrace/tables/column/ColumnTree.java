@@ -1,10 +1,7 @@
 package io.millrace.tables.column;
 
-import com.google.common.collect.Lists;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -22,15 +19,15 @@ final class ColumnTree {
     /** Starts the comment of a column whose field has another name. */
     static final String RENAMED = "Field: ";
 
+    /** Ends a path of {@code --column} that names the scalars within a list or a map. */
+    static final String ELEMENT = "element";
+
     final int id;
     final String name;
     final Type type;
 
     /** By the names of their fields in the records. */
     final Map<String, ColumnTree> fields = new HashMap<>();
-
-    /** The later columns of the same field, for the other types that versions of its schema have given it. */
-    final List<ColumnTree> further = new ArrayList<>();
 
     final Set<String> lowerCaseNames = new HashSet<>();
     private final @Nullable ColumnTree element;
@@ -42,7 +39,7 @@ final class ColumnTree {
         this(ROOT, "", schema.asStruct());
     }
 
-    ColumnTree(int id, String name, Type type) {
+    private ColumnTree(int id, String name, Type type) {
         this.id = id;
         this.name = name;
         this.type = type;
@@ -55,11 +52,7 @@ final class ColumnTree {
             for (Types.NestedField field : struct.fields()) {
                 lowerCaseNames.add(field.name().toLowerCase(Locale.ROOT));
                 if (id != ROOT || !RecordColumns.contains(field.name())) {
-                    var column = new ColumnTree(field.fieldId(), field.name(), field.type());
-                    ColumnTree first = fields.putIfAbsent(source(field), column);
-                    if (first != null) {
-                        first.further.add(column);
-                    }
+                    fields.putIfAbsent(source(field), new ColumnTree(field.fieldId(), field.name(), field.type()));
                 }
             }
         }
@@ -68,11 +61,6 @@ final class ColumnTree {
     private static String source(Types.NestedField field) {
         String comment = Objects.requireNonNullElse(field.doc(), "");
         return comment.startsWith(RENAMED) ? comment.substring(RENAMED.length()) : field.name();
-    }
-
-    /** This column, and the further ones of its field. */
-    List<ColumnTree> withFurther() {
-        return Lists.asList(this, further.toArray(ColumnTree[]::new));
     }
 
     /** The elements of a list, or the values of a map. */

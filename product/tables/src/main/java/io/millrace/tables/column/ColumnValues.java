@@ -1,12 +1,10 @@
 package io.millrace.tables.column;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.formats.ByteText;
 import io.millrace.formats.schema.NamedBranch;
 import io.millrace.formats.schema.UnpairedSurrogates;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -23,7 +21,7 @@ import org.apache.iceberg.types.Types;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a decoded value as the JSON from which DuckDB reads a scalar type without a loss. */
+/** Converts a decoded value to the text from which DuckDB reads a scalar type without a loss. */
 final class ColumnValues {
     private static final JsonMapper JSON = new JsonMapper();
     private static final HexFormat ESCAPES = HexFormat.of().withPrefix("\\x");
@@ -40,8 +38,8 @@ final class ColumnValues {
         return value;
     }
 
-    /** Returns false if the value does not fit. The output is then incomplete. */
-    static boolean write(Type type, Object value, JsonGenerator out) throws IOException {
+    /** Returns the text from which DuckDB reads the value, or null if the value does not fit the type. */
+    static @Nullable String convert(Type type, Object value) throws JsonProcessingException {
         try {
             String text = switch (type) {
                 case Types.StringType _ -> text(value);
@@ -59,13 +57,9 @@ final class ColumnValues {
                 case Types.TimestampType column -> time((String) value, column.shouldAdjustToUTC());
                 default -> null;
             };
-            if (text == null || UnpairedSurrogates.occurIn(text)) {
-                return false;
-            }
-            out.writeString(text);
-            return true;
+            return text == null || UnpairedSurrogates.occurIn(text) ? null : text;
         } catch (ClassCastException | ArithmeticException | NumberFormatException | DateTimeException otherType) {
-            return false;
+            return null;
         }
     }
 

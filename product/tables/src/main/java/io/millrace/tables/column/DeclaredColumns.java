@@ -70,6 +70,18 @@ public final class DeclaredColumns {
                 : Optional.empty();
     }
 
+    /** Returns the type for the values of two versions of a schema. */
+    static Type common(Type one, Type other) {
+        if (one.equals(other) || (one.isNestedType() && one.typeId() == other.typeId())) {
+            return one;
+        }
+        Set<Type> both = Set.of(one, other);
+        return Stream.of(Types.DoubleType.get(), UNSIGNED_LONG)
+                .filter(wider -> both.equals(Set.of(Types.LongType.get(), wider)))
+                .findFirst()
+                .orElse(TEXT);
+    }
+
     static Types.NestedField field(String name, Type type) {
         return Types.NestedField.optional(0, name, type);
     }

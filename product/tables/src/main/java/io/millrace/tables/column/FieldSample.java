@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +38,9 @@ final class FieldSample {
     private final Room room;
     private final Map<Kind, Long> counts = new EnumMap<>(Kind.class);
     private final Map<String, FieldSample> fields = new LinkedHashMap<>();
-    private final Map<String, FieldSample> retyped = new LinkedHashMap<>();
     private @Nullable FieldSample element;
     private @Nullable Type declared;
+    private boolean hasSeveralTypes;
     private boolean hasFractions;
     private boolean hasLargeIntegers;
     private boolean exceedsDouble;
@@ -76,19 +75,6 @@ final class FieldSample {
 
     Map<String, FieldSample> fields() {
         return fields;
-    }
-
-    /** Asks for a further column for a field that has one. The first type wins. */
-    void retype(String name, Type type) {
-        retyped.computeIfAbsent(name, _ -> {
-            var sample = new FieldSample(depth + 1, room);
-            sample.declare(type);
-            return sample;
-        });
-    }
-
-    Map<String, FieldSample> retyped() {
-        return retyped;
     }
 
     FieldSample element() {
@@ -141,7 +127,8 @@ final class FieldSample {
 
     /** @param type its structs have the names of the fields, and its ids mean nothing */
     void declare(Type type) {
-        declared = declared == null ? type : common(declared, type);
+        hasSeveralTypes |= declared != null && !declared.equals(type);
+        declared = declared == null ? type : DeclaredColumns.common(declared, type);
         switch (type) {
             case Types.StructType struct ->
                 struct.fields().forEach(each -> field(each.name()).ifPresent(field -> field.declare(each.type())));
@@ -154,26 +141,23 @@ final class FieldSample {
     /** Replaces the type of the sampled fields that have this path within this one. */
     void choose(String path, Type type) {
         if (element != null) {
+            if (path.equals(ColumnTree.ELEMENT) && element.element == null && element.fields.isEmpty()) {
+                element.choose(type);
+            }
             element.choose(path, type);
         }
         fields.forEach((name, field) -> {
             if (path.startsWith(name + '.')) {
                 field.choose(path.substring(name.length() + 1), type);
             } else if (path.equals(name)) {
-                field.declared = type;
+                field.choose(type);
             }
         });
     }
 
-    /** The type for the values of two versions of a schema. */
-    private static Type common(Type one, Type other) {
-        if (one.equals(other) || (one.isNestedType() && one.typeId() == other.typeId())) {
-            return one;
-        }
-        Set<Type.TypeID> numbers = Set.of(Type.TypeID.LONG, Type.TypeID.DOUBLE);
-        return numbers.contains(one.typeId()) && numbers.contains(other.typeId())
-                ? Types.DoubleType.get()
-                : Types.StringType.get();
+    private void choose(Type type) {
+        declared = type;
+        hasSeveralTypes = false;
     }
 
     /** Returns true if the field has only been null, which needs no column. */
@@ -212,7 +196,8 @@ final class FieldSample {
     /** The type of a field that is no object, list or map. Whole numbers are doubles, because Iceberg cannot widen a long when 12.5 follows. */
     Type scalarType() {
         if (declared != null) {
-            return declared;
+            boolean wouldRound = hasSeveralTypes && exceedsDouble && declared instanceof Types.DoubleType;
+            return wouldRound ? Types.StringType.get() : declared;
         }
         return switch (kind()) {
             case BOOLEAN -> Types.BooleanType.get();

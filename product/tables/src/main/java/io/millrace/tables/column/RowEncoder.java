@@ -4,21 +4,17 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.google.common.base.Ascii;
-import com.google.common.collect.LinkedHashMultimap;
-import com.google.common.collect.SetMultimap;
 import io.millrace.formats.ByteText;
 import io.millrace.formats.schema.UnpairedSurrogates;
 import io.millrace.tables.TableException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.Writer;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -34,20 +30,13 @@ import org.jspecify.annotations.Nullable;
 public final class RowEncoder {
     private static final JsonFactory JSON = new JsonFactory();
     private static final int EXCERPT_CHARS = 80;
-    private static final int NO_COLUMN = -1;
     private static final long TIME_MS_MAX =
             Instant.parse("9999-12-31T00:00:00Z").toEpochMilli();
 
     private final VerbatimCheck verbatim = new VerbatimCheck();
     private final Map<Integer, FieldSample> samples = new HashMap<>();
     private final Map<String, Type> chosen = new HashMap<>();
-    private final Set<Integer> chosenIds = new HashSet<>();
-    private final Set<Type> declared = new LinkedHashSet<>();
-
-    /** The declared types that no column of their field has, by the id of its first column. */
-    private final SetMultimap<Integer, Type> otherTypes = LinkedHashMultimap.create();
-
-    private final List<String> notes = new ArrayList<>();
+    private final ChangedTypes changedTypes = new ChangedTypes();
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
 
     /** The steps to the value that is being written, and the fields of its record that have no column. */
@@ -64,13 +53,7 @@ public final class RowEncoder {
     private boolean wantsValueColumn;
     private boolean roundsFractions = true;
 
-    /** @param type the declared one, if the field has columns but none of them holds the value */
-    private record Unknown(
-            int struct,
-            String name,
-            String path,
-            Object value,
-            @Nullable Type type) {}
+    private record Unknown(int struct, String name, String path, Object value) {}
 
     /** @param lastId the highest id that a column of the table has ever had */
     public RowEncoder(Schema schema, int lastId) {
@@ -81,11 +64,6 @@ public final class RowEncoder {
 
     public Schema schema() {
         return schema;
-    }
-
-    /** Sentences about the fields that have got a further column. */
-    public List<String> notes() {
-        return notes;
     }
 
     /** Makes a fraction a misfit if its {@code double} column would round it. The JSON of a query can hold exact decimals. */
@@ -120,13 +98,8 @@ public final class RowEncoder {
             return encoded;
         }
         sampledObjects++;
-        for (Unknown field : unknown) {
-            if (field.type() == null) {
-                sample(field.struct()).field(field.name()).ifPresent(sample -> sample.add(field.value()));
-            } else {
-                sample(field.struct()).retype(field.name(), field.type());
-            }
-        }
+        unknown.forEach(
+                field -> sample(field.struct()).field(field.name()).ifPresent(sample -> sample.add(field.value())));
         return null;
     }
 
@@ -145,7 +118,7 @@ public final class RowEncoder {
                     throw new MisfitException("The value is no object: " + excerpt(value));
                 }
                 out.writeFieldName(RecordColumns.VALUE);
-                writeScalar(Types.StringType.get(), value, out);
+                writeText(value, out);
             }
         });
     }
@@ -204,54 +177,13 @@ public final class RowEncoder {
                 ColumnTree column = struct.fields.get(name);
                 path.add(name);
                 if (column == null) {
-                    unknown.add(new Unknown(struct.id, name, pathText(), value, null));
-                } else if (column.further.isEmpty() && !otherTypes.containsKey(column.id)) {
-                    writeField(column, value, out);
+                    unknown.add(new Unknown(struct.id, name, pathText(), value));
                 } else {
-                    writeRetyped(struct, name, column, value, out);
+                    out.writeFieldName(column.name);
+                    writeValue(column, value, out);
                 }
                 path.removeLast();
             }
-        }
-    }
-
-    private void writeField(ColumnTree column, Object value, JsonGenerator out) throws IOException, MisfitException {
-        out.writeFieldName(column.name);
-        writeValue(column, value, out);
-    }
-
-    /**
-     * Writes the value of a field with several types into the first of its columns that holds it. Iceberg cannot change a long to a double, so a
-     * value that only fits a declared type asks for a further column.
-     */
-    private void writeRetyped(ColumnTree struct, String name, ColumnTree first, Object value, JsonGenerator out)
-            throws IOException, MisfitException {
-        for (ColumnTree column : first.withFurther()) {
-            if (holds(column, value)) {
-                writeField(column, value, out);
-                return;
-            }
-        }
-        for (Type type : chosenIds.contains(first.id) ? Set.<Type>of() : otherTypes.get(first.id)) {
-            if (holds(new ColumnTree(NO_COLUMN, name, type), value)) {
-                unknown.add(new Unknown(struct.id, name, pathText(), value, type));
-                return;
-            }
-        }
-        writeField(first, value, out); // fails with the reason
-    }
-
-    private boolean holds(ColumnTree column, Object value) throws IOException {
-        int steps = path.size();
-        int fields = unknown.size();
-        try (JsonGenerator nowhere = JSON.createGenerator(Writer.nullWriter())) {
-            writeValue(column, value, nowhere);
-            return true;
-        } catch (MisfitException otherType) {
-            return false;
-        } finally {
-            path.subList(steps, path.size()).clear();
-            unknown.subList(fields, unknown.size()).clear();
         }
     }
 
@@ -266,7 +198,7 @@ public final class RowEncoder {
                     name += '_';
                 }
                 writeName(name, out);
-                writeScalar(Types.StringType.get(), field.value(), out);
+                writeText(field.value(), out);
             }
             out.writeEndObject();
         }
@@ -306,7 +238,8 @@ public final class RowEncoder {
                 }
                 out.writeEndArray();
             }
-            case Object value -> writeScalar(column.type, value, out);
+            case Object value when column.type instanceof Types.StringType -> writeText(value, out);
+            case Object value -> writeScalar(column, value, out);
         }
     }
 
@@ -317,7 +250,16 @@ public final class RowEncoder {
         path.removeLast();
     }
 
-    private void writeScalar(Type type, Object value, JsonGenerator out) throws IOException, MisfitException {
+    private static void writeText(Object value, JsonGenerator out) throws IOException, MisfitException {
+        String text = ColumnValues.convert(Types.StringType.get(), value);
+        if (text == null) {
+            throw new MisfitException("A text has half of a surrogate pair");
+        }
+        out.writeString(text);
+    }
+
+    private void writeScalar(ColumnTree column, Object value, JsonGenerator out) throws IOException, MisfitException {
+        Type type = column.type;
         if (!roundsFractions
                 && type instanceof Types.DoubleType
                 && value instanceof BigDecimal number
@@ -326,16 +268,14 @@ public final class RowEncoder {
                     + ", which its column of type double would round. Cast it to DOUBLE in the query, or select it"
                     + " as a new column with a cast to DECIMAL(P,S)");
         }
-        if (!ColumnValues.write(type, value, out)) {
-            throw new MisfitException(
-                    type.typeId() == Type.TypeID.STRING
-                            ? "A text has half of a surrogate pair"
-                            : "The field " + pathText() + " has the value " + excerpt(value)
-                                    + ", but its column has the type "
-                                    + (type.isNestedType()
-                                            ? type.typeId().name().toLowerCase(Locale.ROOT)
-                                            : type));
+        String text = ColumnValues.convert(type, value);
+        if (text == null) {
+            throw new MisfitException("The field " + pathText() + " has the value " + excerpt(value)
+                    + ", but its column has the type "
+                    + (type.isNestedType() ? type.typeId().name().toLowerCase(Locale.ROOT) : type)
+                    + changedTypes.advice(row, column.id, value, chosen.keySet()));
         }
+        out.writeString(text);
     }
 
     private static String excerpt(Object value) throws JsonProcessingException {
@@ -362,36 +302,24 @@ public final class RowEncoder {
      */
     public void declare(Type type) {
         wantsValueColumn |= !type.isStructType() && !type.isMapType();
-        declared.add(type);
+        changedTypes.add(type);
         declare(row, type);
     }
 
-    /** Returns true if the column has this type. The fields of a struct do not count, because each can get columns of its own. */
-    private boolean declare(ColumnTree column, Type type) {
-        return switch (type) {
-            case Types.StructType struct
-            when column.type.isStructType() -> {
-                struct.fields().forEach(field -> declareField(column, field));
-                yield true;
+    private void declare(ColumnTree column, Type type) {
+        if (column.type.isStructType() && type instanceof Types.StructType struct) {
+            for (Types.NestedField field : struct.fields()) {
+                ColumnTree known = column.fields.get(field.name());
+                if (known == null) {
+                    sample(column.id).field(field.name()).ifPresent(sample -> sample.declare(field.type()));
+                } else {
+                    declare(known, field.type());
+                }
             }
-            case Types.ListType list when column.type.isListType() -> declare(column.element(), list.elementType());
-            case Types.MapType map when column.type.isMapType() -> declare(column.element(), map.valueType());
-            default -> column.type.equals(type);
-        };
-    }
-
-    private void declareField(ColumnTree struct, Types.NestedField field) {
-        ColumnTree first = struct.fields.get(field.name());
-        if (first == null) {
-            sample(struct.id).field(field.name()).ifPresent(sample -> sample.declare(field.type()));
-            return;
-        }
-        boolean hasType = false;
-        for (ColumnTree column : first.withFurther()) {
-            hasType |= declare(column, field.type());
-        }
-        if (!hasType) {
-            otherTypes.put(first.id, field.type());
+        } else if (column.type.isListType() && type instanceof Types.ListType list) {
+            declare(column.element(), list.elementType());
+        } else if (column.type.isMapType() && type instanceof Types.MapType map) {
+            declare(column.element(), map.valueType());
         }
     }
 
@@ -415,17 +343,16 @@ public final class RowEncoder {
 
     private void choose(ColumnTree column, String field, Type type) {
         if (column.type.isListType() || column.type.isMapType()) {
+            if (field.equals(ColumnTree.ELEMENT) && column.element().type.isPrimitiveType()) {
+                requireType(column.element(), type);
+            }
             choose(column.element(), field, type);
         }
         column.fields.forEach((name, inner) -> {
             if (field.startsWith(name + '.')) {
                 choose(inner, field.substring(name.length() + 1), type);
-            } else if (field.equals(name) && !inner.type.equals(type)) {
-                throw TableException.invalid(
-                        "The column " + inner.name + " has the type " + inner.type
-                                + ", and a column keeps its type. Leave out its --column, or create a table with another name.");
             } else if (field.equals(name)) {
-                chosenIds.add(inner.id);
+                requireType(inner, type);
             }
         });
         FieldSample sample = samples.get(column.id);
@@ -434,16 +361,20 @@ public final class RowEncoder {
         }
     }
 
-    /** Adds the columns for the sample, and starts a new one. Lines that were written before stay valid. Returns true if it has added any. */
-    public boolean grow() {
-        int lastIdBefore = lastId;
+    private static void requireType(ColumnTree column, Type type) {
+        if (!column.type.equals(type)) {
+            throw TableException.invalid("The column " + column.name + " has the type " + column.type
+                    + ", and a column keeps its type. Leave out its --column, or create a table with another name.");
+        }
+    }
+
+    /** Adds the columns for the sample, and starts a new one. Lines that were written before stay valid. */
+    public void grow() {
         chosen.forEach((field, type) -> choose(row, field, type));
         boolean addsValueColumn =
                 !hasValueColumn() && (wantsValueColumn || (row.fields.isEmpty() && sampledOthers > sampledObjects));
         if (addsValueColumn || !samples.isEmpty()) {
-            var planner = new ColumnPlanner(schema, lastId, samples);
-            schema = planner.plan(addsValueColumn);
-            notes.addAll(planner.notes());
+            schema = new ColumnPlanner(schema, lastId, samples).plan(addsValueColumn);
             lastId = Math.max(lastId, schema.highestFieldId());
             row = new ColumnTree(schema);
         }
@@ -451,12 +382,5 @@ public final class RowEncoder {
         room = new FieldSample.Room();
         sampledObjects = 0;
         sampledOthers = 0;
-        if (lastId == lastIdBefore) {
-            return false;
-        }
-        otherTypes.clear();
-        declared.forEach(type -> declare(row, type));
-        chosen.forEach((field, type) -> choose(row, field, type));
-        return true;
     }
 }

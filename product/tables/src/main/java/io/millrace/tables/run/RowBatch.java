@@ -107,34 +107,20 @@ final class RowBatch implements AutoCloseable {
         return marks;
     }
 
-    /** Sentences for the user about changes of the columns. */
-    List<String> notes() {
-        return encoder.notes();
-    }
-
     private void convert() {
-        List<List<? extends ConsumerRecord<byte[], byte[]>>> waiting = rowsByRecord();
-        do { // a field may first get its column, and then a further one for another version of its schema
-            waiting = writeOrSample(waiting);
-        } while (encoder.grow());
-        waiting.forEach(rows -> write(rows, false));
+        List<List<? extends ConsumerRecord<byte[], byte[]>>> sampled = new ArrayList<>();
+        for (var rows : rowsByRecord()) {
+            if (!write(rows, true)) {
+                sampled.add(rows);
+            }
+        }
+        encoder.grow();
+        sampled.forEach(rows -> write(rows, false));
         requireDecodable();
         letters.forEach(conversion.deadLetters());
         letters.clear();
         chunk.clear();
         chunkBytes = 0;
-    }
-
-    /** Returns the rows that wait for their columns, by record. */
-    private List<List<? extends ConsumerRecord<byte[], byte[]>>> writeOrSample(
-            List<List<? extends ConsumerRecord<byte[], byte[]>>> records) {
-        List<List<? extends ConsumerRecord<byte[], byte[]>>> sampled = new ArrayList<>();
-        for (var rows : records) {
-            if (!write(rows, true)) {
-                sampled.add(rows);
-            }
-        }
-        return sampled;
     }
 
     /** With the wrong registry or decoder, a new table would turn its whole topic into dead letters. */

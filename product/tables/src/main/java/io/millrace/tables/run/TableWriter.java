@@ -243,7 +243,6 @@ public final class TableWriter {
                 if (batch.hasAdvanced()) {
                     batch.commit(letters::flush);
                     marks.putAll(batch.marks());
-                    batch.notes().forEach(tools.user());
                 } else {
                     commits.refresh();
                 }

@@ -62,10 +62,6 @@ public final class ProduceCommand extends CliCommand {
     /** Far above a usual message.max.bytes. The broker itself rejects records that are too large for it. */
     private static final int MAX_RECORD_BYTES = 64 << 20;
 
-    static final int BATCH_BYTES = 64 << 10;
-    private static final int LARGE_BATCH_BYTES = 256 << 10;
-    private static final long LARGE_FILE_BYTES = 16 << 20;
-
     @Mixin
     ClientOptions client = new ClientOptions();
 
@@ -140,7 +136,11 @@ public final class ProduceCommand extends CliCommand {
                 InputStream bytes = inputOptions.unpacked(input);
                 var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
                 var producer = new KafkaProducer<byte[], byte[]>(producerConfig(
-                        client, acks, compression, batchBytes(input.sizeBytes(), inputOptions.hasKeys())))) {
+                        client,
+                        acks,
+                        compression,
+                        ProduceBatchSize.of(
+                                client, topic, acks, compression, input.sizeBytes(), inputOptions.hasKeys())))) {
             InputOptions.Source source = inputOptions.open(bytes, defaults, encoding, MAX_RECORD_BYTES);
             if (!input.isFile()) {
                 Terminal.hint((inputOptions.format() == InputOptions.Format.raw
@@ -203,14 +203,6 @@ public final class ProduceCommand extends CliCommand {
 
     private ProducerRecord<byte[], byte[]> withoutOriginalPartition(ProducerRecord<byte[], byte[]> copy) {
         return new ProducerRecord<>(topic, partition, copy.timestamp(), copy.key(), copy.value(), copy.headers());
-    }
-
-    /**
-     * Records without keys fill one batch after the other, so each request has only one, and larger batches save requests. A small input
-     * would then miss partitions. Records with keys need a buffer of the batch size for each partition, however few they are.
-     */
-    static int batchBytes(long inputBytes, boolean hasKeys) {
-        return inputBytes > LARGE_FILE_BYTES && !hasKeys ? LARGE_BATCH_BYTES : BATCH_BYTES;
     }
 
     static Map<String, Object> producerConfig(ClientOptions client, String acks, String compression, int batchBytes) {

@@ -2,6 +2,7 @@ package io.millrace.cli.input;
 
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.cli.command.ExitCode;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -40,19 +42,30 @@ class ProduceFilesTest {
         cluster.close();
     }
 
-    @Test
-    void sendsALargeFileInOrderToATopicThatRefusesLargeBatches() throws IOException {
-        List<String> lines = IntStream.range(0, 1_700)
+    @ParameterizedTest
+    @CsvSource({"all, 100000, 1700", "1, 100000, 1700", "0, 100000, 1700", "1, 30000, 100", "0, 30000, 100"})
+    void sendsAFileInOrderToATopicThatRefusesLargeBatches(String acks, int limit, int count) throws IOException {
+        String topic = "narrow-" + acks + '-' + limit;
+        List<String> lines = IntStream.range(0, count)
                 .mapToObj(number -> number + "x".repeat(10_000))
                 .toList();
-        cluster.run("topic create narrow --config max.message.bytes=100000");
+        Path file = Files.write(directory.resolve("large.txt"), lines);
+        cluster.run("topic create " + topic + " --config max.message.bytes=" + limit);
 
-        cluster.run("produce narrow --timeout 60 --file " + Files.write(directory.resolve("large.txt"), lines));
+        cluster.run("produce " + topic + " --timeout 60 --acks " + acks + " --file " + file);
 
-        assertThat(consumed("narrow", "").stream().map(line -> line.replaceAll("\\D+", "")))
-                .containsExactlyElementsOf(IntStream.range(0, lines.size())
-                        .mapToObj(Integer::toString)
-                        .toList());
+        await().atMost(Duration.ofMinutes(1)) // with acks=0, the command ends before the broker has the records
+                .untilAsserted(() -> assertThat(consumed(topic, "").stream().map(line -> line.replaceAll("\\D+", "")))
+                        .containsExactlyElementsOf(IntStream.range(0, count)
+                                .mapToObj(Integer::toString)
+                                .toList()));
+    }
+
+    @Test
+    void createsAMissingTopicWhoseLimitItCannotAskFor() throws IOException {
+        cluster.run("produce unseen --acks 1 --file " + Files.writeString(directory.resolve("one.txt"), "a\n"));
+
+        assertThat(consumed("unseen", "")).hasSize(1);
     }
 
     @Test

@@ -73,6 +73,7 @@ final class ShareReader {
             return null;
         }
         LogPosition limit = follow(log, deliveries, isolation);
+        log.expectRead(System.identityHashCode(this), deliveries.nextOffset());
         Locked locked = null;
         while (locked == null && isDeliverable(deliveries, limit)) {
             locked = read(log, request(deliveries.nextOffset(), bytesMax, limit, isolation), offer);

@@ -17,9 +17,12 @@ import io.millrace.protocol.state.StateKind;
 import io.millrace.queues.delivery.Redrive;
 import io.millrace.replication.partition.Partition;
 import io.millrace.security.acl.Authorizer;
+import io.millrace.storage.partition.RelocatableLog;
+import io.millrace.storage.partition.SegmentedLog;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -49,6 +52,23 @@ class SharePartitionTest {
             assertThat(writes).extracting(ShareStateRequest.Write::startOffset).containsExactly(0L, 2L);
             assertThat(writes.getLast().redrives().epoch())
                     .isGreaterThan(writes.getFirst().redrives().epoch());
+        }
+    }
+
+    @Test
+    void keepsTheRecordsOfAGroupThatLagsInThePageCache(@TempDir Path directory) throws Exception {
+        try (var broker = new BrokerFixture(directory)) {
+            var key = new SharePartitionKey("g", broker.create("t", 1), 0);
+            broker.produce("t", 0, "a", "b", "c", "d");
+            Partition partition = broker.partition("t", 0);
+            var partitions = new SharePartitions(environment(broker), StateBudget.unlimited(StateKind.SHARE_SESSIONS));
+            SharePartition share = partitions.open(key, partition);
+            assertThat(share.isLoaded()).isTrue();
+
+            share.acquire("member", 1 << 20, 1, true, false).release();
+
+            SegmentedLog log = ((RelocatableLog) Objects.requireNonNull(partition.logIfOpen())).current();
+            assertThat(log.state().readers().lowest(0)).isEqualTo(STORED.startOffset());
         }
     }
 

@@ -12,6 +12,7 @@ import io.millrace.metadata.standby.CopyProgress;
 import io.millrace.metadata.state.StateChange;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -158,6 +159,7 @@ final class Cuts {
 
     private Step saveIfReached(Taken taken, Primary primary, Function<Optional<Map<TopicPartition, Long>>, Step> then) {
         Map<TopicPartition, Long> ends = new HashMap<>();
+        Set<TopicPartition> stopped = new HashSet<>();
         List<TopicPartition> leftOut = new ArrayList<>();
         Set<String> covered = topics.covered(primary).keySet();
         boolean isReached = true;
@@ -169,6 +171,9 @@ final class Cuts {
                     CopyQueries.partitions(each.getKey(), each.getValue().size())) {
                 long end = each.getValue().get(partition.partition());
                 if (at.found.stopped.contains(each.getKey())) {
+                    if (isCopy) {
+                        stopped.add(partition);
+                    }
                     if (end != (isCopy ? saved(partition).end() : 0)) {
                         leftOut.add(partition);
                     }
@@ -187,7 +192,7 @@ final class Cuts {
                 Step.Side.OTHER,
                 leftOut,
                 incomplete -> at.markIncomplete(
-                        incomplete, () -> save(taken, primary, ends, () -> then.apply(Optional.of(ends)))));
+                        incomplete, () -> save(taken, primary, ends, stopped, () -> then.apply(Optional.of(ends)))));
     }
 
     /** See {@link GroupFollowing#start}. The pending cut gets the groups too, or it would remove them again. */
@@ -204,7 +209,12 @@ final class Cuts {
     }
 
     /** All commits in a topic that the primary had deleted lie before the cut, so a forced promotion can keep its whole copy. */
-    private Step save(Taken taken, Primary primary, Map<TopicPartition, Long> ends, Supplier<Step> then) {
+    private Step save(
+            Taken taken,
+            Primary primary,
+            Map<TopicPartition, Long> ends,
+            Set<TopicPartition> stopped,
+            Supplier<Step> then) {
         Map<TopicPartition, SavedCut.Point> points = new HashMap<>(at.found.saved.points());
         ends.forEach((partition, end) -> points.put(
                 partition,
@@ -225,7 +235,7 @@ final class Cuts {
                     () -> noteTime(
                             taken.timeMs(),
                             ends.keySet(),
-                            () -> GroupFollowing.copy(at, taken.cut(), ends, () -> {
+                            () -> GroupFollowing.copy(at, taken.cut(), ends, stopped, () -> {
                                 at.found.saved = new SavedCut(points, taken.timeMs());
                                 return then.get();
                             })));

@@ -1,6 +1,7 @@
 package io.millrace.standby.machine;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.millrace.api.standby.DescribePrimaryCall.Primary;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.StateParts;
@@ -45,14 +46,22 @@ final class GroupFollowing {
                 .toList();
     }
 
-    /** @param ends those of the cut, for the partitions that this cluster has copied so far */
-    static Step copy(Situation at, ClusterCut cut, Map<TopicPartition, Long> ends, Supplier<Step> then) {
+    /**
+     * @param ends those of the cut, for the partitions that this cluster has copied so far
+     * @param stopped the cut's partitions whose copy has stopped. Their offsets are never moved, but are deleted if the primary lacks them
+     */
+    static Step copy(
+            Situation at,
+            ClusterCut cut,
+            Map<TopicPartition, Long> ends,
+            Set<TopicPartition> stopped,
+            Supplier<Step> then) {
         List<GroupProgress> wanted = withoutSavedCut(cut.groups());
         return claim(
                 at,
                 wanted,
                 () -> readOwn(at, present -> {
-                    List<GroupEdit> edits = edits(at, present, wanted, ends);
+                    List<GroupEdit> edits = edits(at, present, wanted, ends, stopped);
                     Set<String> inUse = Stream.concat(present.stream(), wanted.stream())
                             .map(GroupProgress::name)
                             .collect(Collectors.toSet());
@@ -143,7 +152,11 @@ final class GroupFollowing {
 
     /** Deletions come first, because the primary may have given a name to a group of the other type. */
     private static List<GroupEdit> edits(
-            Situation at, List<GroupProgress> present, List<GroupProgress> wanted, Map<TopicPartition, Long> ends) {
+            Situation at,
+            List<GroupProgress> present,
+            List<GroupProgress> wanted,
+            Map<TopicPartition, Long> ends,
+            Set<TopicPartition> stopped) {
         Map<GroupProgress, GroupProgress> ofPrimary = Maps.uniqueIndex(wanted, GroupFollowing::emptied);
         Map<GroupProgress, GroupProgress> own = Maps.uniqueIndex(present, GroupFollowing::emptied);
         return Stream.concat(
@@ -151,11 +164,13 @@ final class GroupFollowing {
                                 .filter(group -> !ofPrimary.containsKey(group)
                                         && at.newerState().has(StateParts.COPIED_GROUPS, group.name())),
                         ofPrimary.keySet().stream())
-                .flatMap(group -> GroupEdit.between(
-                        own.getOrDefault(group, group),
-                        ofPrimary.getOrDefault(group, group).within(ends),
-                        ends.keySet())
-                        .stream())
+                .flatMap(group -> {
+                    GroupProgress source = ofPrimary.getOrDefault(group, group);
+                    Set<TopicPartition> partitions = Sets.union(
+                            ends.keySet(),
+                            Sets.difference(stopped, source.positions().keySet()));
+                    return GroupEdit.between(own.getOrDefault(group, group), source.within(ends), partitions).stream();
+                })
                 .toList();
     }
 

@@ -202,6 +202,26 @@ class PairRacesTest {
     }
 
     @Test
+    void groupsOfAStoppedTopicAreDeletedOnlyWithThoseOfThePrimary() {
+        commit("billing", 1);
+        var _ = rounds();
+        ModelDisk older = east.disk.copy();
+        assertThat(east.write(ORDERS, ModelLog.NO_TRANSACTION)).isTrue();
+        var _ = rounds();
+        pair.startFromOlderDisks(east, older);
+        commit("console", 1);
+        var _ = rounds();
+        assertThat(west.director.status().stoppedTopics()).hasSize(1);
+        assertThat(offsetInWest("console")).isZero();
+
+        east.disk.groups.remove("console");
+        var _ = rounds();
+        assertThat(west.disk.groups).doesNotContainKey("console");
+        assertThat(offsetInWest("billing")).isEqualTo(1);
+        assertThat(rounds()).noneMatch(Step.Count.class::isInstance);
+    }
+
+    @Test
     void olderDisksThatLackAResetStopTheLink() {
         commit("billing", 1);
         var _ = rounds();

@@ -51,8 +51,8 @@ record ClusterBootstrap(NodeSettings settings, PeerConnectionRouter router, Stri
 
     /**
      * Joins the cluster of the configured brokers and returns the identity that it assigns. The result is empty if this
-     * broker is the cluster's first one: it is the first in the list of brokers and none of them has a cluster, or it
-     * has run alone before and is in the list.
+     * broker is the cluster's first one: it is the first in the list of brokers, and it has run alone before or none of
+     * the others has a cluster. If any place in the list counted, brokers that have each run alone would all stay alone.
      *
      * @throws IOException if this broker cannot join
      */
@@ -62,16 +62,16 @@ record ClusterBootstrap(NodeSettings settings, PeerConnectionRouter router, Stri
         NodeIdentity identity = NodeIdentity.readOrCreateUnassigned(metaDirectory);
         List<String> others =
                 settings.join().stream().filter(other -> !isSelf(other)).toList();
-        boolean isListed = others.size() < settings.join().size();
+        boolean isFirst = isSelf(settings.join().getFirst());
         boolean hasFormerCluster = new FormerCluster(metaDirectory).isRecorded();
-        if (isListed && identity.isMember() && !hasFormerCluster) {
+        if (isFirst && identity.isMember() && !hasFormerCluster) {
             return Optional.empty();
         }
         UpgradableMetadataLog.requireNoTopicsOrConfigs(metaDirectory);
         router.claim(identity.directoryId());
         router.onJoinRequest(request -> new WithoutCluster());
         JoinClient client = new JoinClient(router.clientSockets(), others, request(identity), 0);
-        boolean mayFoundCluster = isSelf(settings.join().getFirst()) && !wasAdmitted(identity) && !hasFormerCluster;
+        boolean mayFoundCluster = isFirst && !wasAdmitted(identity) && !hasFormerCluster;
         Optional<Admitted> admitted =
                 mayFoundCluster ? client.awaitAdmissionOrNoCluster() : Optional.of(client.awaitAdmission());
         if (admitted.isEmpty()) {

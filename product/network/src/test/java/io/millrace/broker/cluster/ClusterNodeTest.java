@@ -158,6 +158,20 @@ class ClusterNodeTest {
         return new JoinClient(Socket::new, List.of(address), new JoinRequest(cluster, joins, broker), 0);
     }
 
+    @Test
+    void singleBrokerWithTopicsStaysAloneOnlyAsTheFirstOfTheList() throws Exception {
+        ClusterNode node = startStandalone();
+        apply(node, new CreateTopic("t", TOPIC, List.of(List.of(0)), Map.of()));
+        node.close();
+        node.metadata().close();
+        String other = "127.0.0.1:9";
+
+        assertThat(new ClusterBootstrap(settings("first", address, other), router, address).join())
+                .isEmpty();
+        assertThatThrownBy(new ClusterBootstrap(settings("first", other, address), router, address)::join)
+                .hasMessageContainingAll("cannot be merged", "first in the list");
+    }
+
     /** The broker's own admission is refused while another broker is registered with its directory. */
     @Test
     void keepsServingAndRetriesIfBecomingMemberFailsHalfway() throws Exception {

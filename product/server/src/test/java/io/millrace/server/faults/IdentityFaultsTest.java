@@ -228,10 +228,12 @@ class IdentityFaultsTest {
             ledger.create(Ledger.LATE.topic(), 1);
             ledger.write(Ledger.LATE, 0);
         }
-        cluster.start(id);
-        assertThat(cluster.broker(id).broken().get(60, TimeUnit.SECONDS))
-                .contains("expects broker " + id, "these topics here: late.");
-        cluster.stop(id);
+        if (id == 0) { // only the first in the list starts alone
+            cluster.start(id);
+            assertThat(cluster.broker(id).broken().get(60, TimeUnit.SECONDS))
+                    .contains("expects broker " + id, "these topics here: late.");
+            cluster.stop(id);
+        }
         cluster.start(id);
         assertThatThrownBy(() -> cluster.broker(id)).hasMessageContaining("already has topics");
 

@@ -58,6 +58,10 @@ public final class ContainerConfig {
                 || options.containsKey(key)
                 || environment.containsKey(StaticConfig.environmentVariable(key));
         Map<String, String> ofKafka = new HashMap<>(kafka.settings());
+        if (options.containsKey(BrokerConfigs.ADVERTISED_LISTENERS)
+                || environment.containsKey(StaticConfig.environmentVariable(BrokerConfigs.ADVERTISED_LISTENERS))) {
+            ofKafka.remove(BrokerConfigs.ADVERTISED_LISTENERS); // overridden, so no client uses its ports
+        }
         KafkaImageListeners.complete(ofKafka, hasListeners(isSet));
         settings.putAll(ofKafka);
         new KafkaImageFeatures(environment, ofKafka, isSet).requireNone();

@@ -2,6 +2,7 @@ package io.millrace.server.service;
 
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerTlsKeys;
+import io.millrace.metadata.config.InvalidSettingsException;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -23,16 +24,26 @@ final class KafkaImageListeners {
     static void complete(Map<String, String> settings, boolean hasOtherListeners) {
         String advertised = settings.get(BrokerConfigs.ADVERTISED_LISTENERS);
         if (advertised != null && !hasOtherListeners) {
-            settings.putIfAbsent(
-                    BrokerConfigs.LISTENERS,
-                    items(advertised)
-                            .map(listener -> name(listener) + "://:" + port(listener))
-                            .collect(Collectors.joining(",")));
+            settings.computeIfAbsent(BrokerConfigs.LISTENERS, _ -> onAdvertisedPorts(advertised));
         }
         if (advertised == null && !hasOtherListeners && !settings.containsKey(BrokerConfigs.LISTENERS)) {
             translateHostName(settings);
         }
         moveBrokerListenerFirst(settings);
+    }
+
+    private static String onAdvertisedPorts(String advertised) {
+        if (!items(advertised).allMatch(listener -> listener.matches(".+://.*:\\d+"))
+                || items(advertised).map(KafkaImageListeners::port).distinct().count()
+                        < items(advertised).count()) {
+            throw new InvalidSettingsException(
+                    "Cannot listen on the ports of the advertised listeners " + advertised
+                            + ". Write each as NAME://HOST:PORT with a port of its own, or set KAFKA_LISTENERS",
+                    BrokerConfigs.ADVERTISED_LISTENERS);
+        }
+        return items(advertised)
+                .map(listener -> name(listener) + "://:" + port(listener))
+                .collect(Collectors.joining(","));
     }
 
     /** The keys from before Kafka 3.0 describe one listener without TLS. */

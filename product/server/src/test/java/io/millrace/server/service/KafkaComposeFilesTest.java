@@ -148,6 +148,20 @@ class KafkaComposeFilesTest {
     }
 
     @Test
+    void doesNotListenOnAdvertisedPortsThatAreOverridden() {
+        assertThat(config(CONFLUENT + "MILLRACE_ADVERTISED_LISTENERS=PLAINTEXT://other:9092")
+                        .listeners())
+                .hasToString("[PLAINTEXT://:9092]");
+    }
+
+    @Test
+    void namesAdvertisedListenersWithoutPortsOfTheirOwn() {
+        for (String value : new String[] {"127.0.0.1", "PLAINTEXT://one:9092,PLAINTEXT_HOST://localhost:9092"}) {
+            assertRefused(CONFLUENT + "KAFKA_ADVERTISED_LISTENERS=" + value, "listeners " + value, "NAME://HOST:PORT");
+        }
+    }
+
+    @Test
     void furtherBrokersOfZooKeeperNeedJoin() {
         for (String id : new String[] {"KAFKA_BROKER_ID=0", "KAFKA_BROKER_ID=2", "KAFKA_BROKER_ID"}) {
             assertRefused(CONFLUENT + id, "KAFKA_ZOOKEEPER_CONNECT=zoo:2181", "MILLRACE_JOIN=");

@@ -29,7 +29,7 @@ public final class AwsEndpoint {
                     .serviceEndpointOverrideSystemProperty("aws.endpointUrlS3")
                     .serviceProfileProperty("s3")
                     .resolveFromOverrides()
-                    .map(URI::toString)
+                    .map(AwsEndpoint::requireScheme)
                     .map(url -> url.replaceFirst("//[^/]*@", "//")) // messages and catalogues show the address
                     .filter(url -> !AMAZON.matcher(url).matches());
         } catch (SdkClientException | IllegalArgumentException e) {
@@ -38,5 +38,13 @@ public final class AwsEndpoint {
                             + ". Correct AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL or the AWS profile.",
                     e);
         }
+    }
+
+    /** The SDK also takes an empty variable for an address, and then fails at each request. */
+    private static String requireScheme(URI address) {
+        if (!address.toString().matches("(?i)https?://.+")) {
+            throw new IllegalArgumentException("The address is empty, or does not start with http:// or https://");
+        }
+        return address.toString();
     }
 }

@@ -390,9 +390,10 @@ class S3ObjectStoreTest {
         assertThat(downloads(withoutEndpoint())).isEqualTo(downloads);
     }
 
-    @Test
-    void namesAnInvalidServerOfTheAwsEnvironment() {
-        System.setProperty("aws.endpointUrl", "no address");
+    @ParameterizedTest
+    @CsvSource({"no address", "''", "localhost:9"})
+    void namesAnInvalidServerOfTheAwsEnvironment(String address) {
+        System.setProperty("aws.endpointUrl", address);
 
         assertThatThrownBy(S3ObjectStoreTest::withoutEndpoint).hasMessageContaining("Correct AWS_ENDPOINT_URL_S3");
         assertThat(store("http://127.0.0.1:9", LONG).url())

@@ -15,20 +15,6 @@ groups:
           ))
       - record: kafka_brokers
         expr: count without (id, address) (kafka_broker_info{job="millrace"})
-      - record: kafka_topic_partition_current_offset
-        expr: >
-          max by (job, namespace, cluster_name, instance, topic, partition) (label_replace(
-            millrace_partition_end_offset
-              * on (job, namespace, instance) group_left (cluster_id) millrace_cluster_member,
-            "instance", "$1", "cluster_id", "(.*)"
-          ))
-      - record: kafka_topic_partition_oldest_offset
-        expr: >
-          max by (job, namespace, cluster_name, instance, topic, partition) (label_replace(
-            millrace_partition_start_offset
-              * on (job, namespace, instance) group_left (cluster_id) millrace_cluster_member,
-            "instance", "$1", "cluster_id", "(.*)"
-          ))
       - record: kafka_topic_partition_leader
         expr: >
           max by (job, namespace, cluster_name, instance, topic, partition) (label_replace(
@@ -61,6 +47,27 @@ groups:
         expr: kafka_topic_partition_in_sync_replica{job="millrace"} < bool kafka_topic_partition_replicas{job="millrace"}
       - record: kafka_topic_partitions
         expr: count without (partition) (kafka_topic_partition_replicas{job="millrace"})
+      # A leader that is down, or has just started, reports no offsets. The sum of the other partitions would look like that of the topic.
+      - record: kafka_topic_partition_current_offset
+        expr: >
+          max by (job, namespace, cluster_name, instance, topic, partition) (label_replace(
+            millrace_partition_end_offset
+              * on (job, namespace, instance) group_left (cluster_id) millrace_cluster_member,
+            "instance", "$1", "cluster_id", "(.*)"
+          )) and ignoring (partition) (
+            count without (partition) (group by (job, namespace, cluster_name, instance, topic, partition) (label_replace(
+              millrace_partition_end_offset
+                * on (job, namespace, instance) group_left (cluster_id) millrace_cluster_member,
+              "instance", "$1", "cluster_id", "(.*)"
+            ))) == kafka_topic_partitions{job="millrace"}
+          )
+      - record: kafka_topic_partition_oldest_offset
+        expr: >
+          max by (job, namespace, cluster_name, instance, topic, partition) (label_replace(
+            millrace_partition_start_offset
+              * on (job, namespace, instance) group_left (cluster_id) millrace_cluster_member,
+            "instance", "$1", "cluster_id", "(.*)"
+          )) and kafka_topic_partition_current_offset{job="millrace"}
       - record: kafka_consumergroup_current_offset
         expr: >
           max by (job, namespace, cluster_name, instance, consumergroup, topic, partition) (label_replace(

@@ -11,6 +11,7 @@ import io.millrace.compat.JavaClients;
 import io.millrace.compat.Prerequisite;
 import io.millrace.compat.StartedBroker;
 import io.millrace.compat.StartedPrometheus;
+import io.millrace.compat.ForkedCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -110,6 +111,29 @@ class KafkaMetricNamesIT {
                             .doesNotContain("millrace_topic_received_records_total{topic=\"orders\"}")
                             .contains("millrace_broker_received_records_total 30.0"));
         }
+    }
+
+    @Test
+    void recordsTheOffsetsOfATopicOnlyWhileAllItsPartitionsHaveThem(@TempDir Path directory) throws IOException {
+        Prerequisite.command("promtool");
+        Path test = Files.writeString(directory.resolve("test.yml"), """
+            rule_files: ['RULES']
+            tests:
+              - interval: 1m
+                input_series:
+                  - {series: 'millrace_cluster_member{job="millrace",instance="a",cluster_id="c"}', values: 1 1 1}
+                  - {series: 'millrace_partition_replicas{OF,partition="0"}', values: 1 1 1}
+                  - {series: 'millrace_partition_replicas{OF,partition="1"}', values: 1 1 1}
+                  - {series: 'millrace_partition_end_offset{OF,partition="0"}', values: 10 10 10}
+                  - {series: 'millrace_partition_end_offset{OF,partition="1"}', values: 20 stale 20}
+                  - {series: 'millrace_partition_start_offset{OF,partition="0"}', values: 1 1 1}
+                  - {series: 'millrace_partition_start_offset{OF,partition="1"}', values: 2 stale 2}
+                promql_expr_test:
+                  - {expr: 'sum({__name__=~"kafka_topic_partition_.*_offset"})', eval_time: 1m, exp_samples: []}
+                  - {expr: 'sum({__name__=~"kafka_topic_partition_.*_offset"})', eval_time: 2m, exp_samples: [{value: 33}]}
+            """.replace("OF", "job=\"millrace\",instance=\"a\",topic=\"t\"").replace("RULES", RULES.toString()));
+
+        ForkedCommand.of("promtool", "test", "rules", test.toString()).run().assertSucceeded();
     }
 
     @Test

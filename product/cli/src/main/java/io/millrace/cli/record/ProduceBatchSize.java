@@ -16,8 +16,8 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * Chooses the {@code batch.size} of {@code produce}. A batch should fit the topic's {@code max.message.bytes}: with acks=0 the producer never
- * learns that it was refused, and with acks=1 later batches overtake it while the producer splits it.
+ * Chooses the {@code batch.size} of {@code produce}. A batch should fit the topic's {@code max.message.bytes}, because the producer
+ * otherwise has to split it and send it again.
  */
 final class ProduceBatchSize {
     static final int USUAL_BYTES = 64 << 10;
@@ -39,7 +39,7 @@ final class ProduceBatchSize {
      * would then miss partitions. Records with keys need a buffer of the batch size for each partition, however few they are. The size of a
      * compressed batch is only estimated, and can be many times the batch size.
      *
-     * @param topicLimit costs a further connection. It is not asked for usual batches with acks=all, which the producer splits in order
+     * @param topicLimit costs a further connection. It is not asked for usual batches with acks=all
      */
     static int choose(Map<String, Object> config, long inputBytes, boolean hasKeys, Supplier<OptionalInt> topicLimit) {
         boolean gainsFromLargeBatches = inputBytes > LARGE_FILE_BYTES

@@ -105,7 +105,7 @@ public final class ProduceCommand extends CliCommand {
             names = "--acks",
             paramLabel = "ACKS",
             description =
-                    "Wait for all in-sync replicas (all), for the leader (1), or not (0). Default: ${DEFAULT-VALUE}.")
+                    "Wait for all in-sync replicas (all), or for the leader (1). 0 acts as 1. Default: ${DEFAULT-VALUE}.")
     String acks = "all";
 
     @Mixin
@@ -216,7 +216,22 @@ public final class ProduceCommand extends CliCommand {
         config.put(ProducerConfig.BATCH_SIZE_CONFIG, batchBytes);
         config.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, client.timeoutMs());
         config.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, client.timeoutMs() + 1000);
-        return client.withUserProperties(config);
+        return keepingCountAndOrder(client.withUserProperties(config));
+    }
+
+    /**
+     * With acks=0, the producer reports refused records as written. Without idempotence, later batches overtake one that it sends again, for
+     * example after splitting it.
+     */
+    private static Map<String, Object> keepingCountAndOrder(Map<String, Object> config) {
+        Object acks = config.compute(
+                ProducerConfig.ACKS_CONFIG,
+                (_, value) -> String.valueOf(value).strip().replaceFirst("^0$", "1"));
+        String idempotence = String.valueOf(config.get(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG));
+        if ("1".equals(acks) || "false".equalsIgnoreCase(idempotence.strip())) {
+            config.putIfAbsent(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);
+        }
+        return config;
     }
 
     private static Header parseHeader(String text) {

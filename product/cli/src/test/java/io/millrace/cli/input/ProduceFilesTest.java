@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
@@ -54,7 +56,30 @@ class ProduceFilesTest {
 
         cluster.run("produce " + topic + " --timeout 60 --acks " + acks + " --file " + file);
 
-        await().atMost(Duration.ofMinutes(1)) // with acks=0, the command ends before the broker has the records
+        assertStoredInOrder(topic, count);
+    }
+
+    /** The producer estimates the size of a compressed batch from earlier ones, so the first random lines exceed the limit. */
+    @ParameterizedTest
+    @CsvSource({"zero, --acks 0", "one, --acks 1", "property, -X acks=0", "repeatable, -X enable.idempotence=false"})
+    void keepsCountAndOrderIfTheBrokerRefusesBatches(String topic, String option) throws IOException {
+        var random = new Random(1);
+        List<String> lines = IntStream.range(0, 6000)
+                .mapToObj(number -> number + " "
+                        + random.ints(100, 'a', number < 3000 ? 'b' : 'z')
+                                .mapToObj(Character::toString)
+                                .collect(Collectors.joining()))
+                .toList();
+        Path file = Files.write(directory.resolve("uneven.txt"), lines);
+        cluster.run("topic create " + topic + " --config max.message.bytes=3000");
+
+        cluster.run("produce " + topic + " --timeout 60 --compression gzip " + option + " --file " + file);
+
+        assertStoredInOrder(topic, lines.size());
+    }
+
+    private void assertStoredInOrder(String topic, int count) {
+        await().atMost(Duration.ofMinutes(1)) // with acks=1, the last records may not be committed yet
                 .untilAsserted(() -> assertThat(consumed(topic, "").stream().map(line -> line.replaceAll("\\D+", "")))
                         .containsExactlyElementsOf(IntStream.range(0, count)
                                 .mapToObj(Integer::toString)

@@ -22,6 +22,7 @@ public final class SnappyBlocks {
 
     private final ByteBuffer data;
     private boolean isSingleBlockAhead;
+    private boolean hasSecondStream;
     private int position;
     private int size;
 
@@ -46,6 +47,7 @@ public final class SnappyBlocks {
             if (data.getInt(position + Long.BYTES) < VERSION_MIN) {
                 return true; // as a block without bytes, which is invalid
             }
+            hasSecondStream = true;
             position += HEADER_SIZE;
         }
         if (data.limit() - position < Integer.BYTES) {
@@ -54,6 +56,11 @@ public final class SnappyBlocks {
         size = data.getInt(position);
         position += Integer.BYTES;
         return true;
+    }
+
+    /** After the last block: false if a second stream has begun, or if bytes are left. */
+    public boolean wasOneFrame() {
+        return !hasSecondStream && position == data.limit();
     }
 
     private boolean isHeader() {

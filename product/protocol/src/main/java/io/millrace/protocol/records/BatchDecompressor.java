@@ -129,7 +129,7 @@ public final class BatchDecompressor implements AutoCloseable {
             Snappy.uncompress(input.slice(blocks.position(), blocks.size()), output.slice());
             output.position(output.position() + size);
         }
-        return true;
+        return blocks.wasOneFrame();
     }
 
     /**

@@ -51,7 +51,7 @@ final class Lz4Frame {
         }
         int flags = input.get(FLAGS);
         int code = input.get(BLOCK_SIZE_CODE);
-        int headerChecksum = BLOCK_SIZE_CODE + 1 + ((flags & HAS_CONTENT_SIZE) == 0 ? 0 : Long.BYTES);
+        int headerChecksum = headerChecksumIndex(flags);
         if ((flags & ~OPTIONS) != VERSION_1_WITH_INDEPENDENT_BLOCKS
                 || (code & ~CODE_STEPS) != SMALLEST_CODE
                 || input.get(headerChecksum) != (byte) (CHECKSUMS.hash(input, FLAGS, headerChecksum - FLAGS, 0) >> 8)) {
@@ -62,13 +62,36 @@ final class Lz4Frame {
         while (input.remaining() >= Integer.BYTES) {
             int header = input.getInt();
             if (header == 0) {
-                return input.remaining() == ((flags & HAS_CONTENT_CHECKSUM) == 0 ? 0 : Integer.BYTES);
+                return input.remaining() == checksumBytes(flags, HAS_CONTENT_CHECKSUM);
             }
             if (!readBlock(input, header, blockBytesMax, (flags & HAS_BLOCK_CHECKSUMS) != 0, output)) {
                 return false;
             }
         }
         return false;
+    }
+
+    /** Returns true if the valid frame at index 0 of the little-endian input ends at its limit. Decompresses nothing. */
+    static boolean fills(ByteBuffer input) {
+        int flags = input.get(FLAGS);
+        long at = headerChecksumIndex(flags) + 1L;
+        while (at + Integer.BYTES <= input.limit()) {
+            int header = input.getInt((int) at);
+            at += Integer.BYTES;
+            if (header == 0) {
+                return at + checksumBytes(flags, HAS_CONTENT_CHECKSUM) == input.limit();
+            }
+            at += (long) (header & Integer.MAX_VALUE) + checksumBytes(flags, HAS_BLOCK_CHECKSUMS);
+        }
+        return false;
+    }
+
+    private static int headerChecksumIndex(int flags) {
+        return BLOCK_SIZE_CODE + 1 + ((flags & HAS_CONTENT_SIZE) == 0 ? 0 : Long.BYTES);
+    }
+
+    private static int checksumBytes(int flags, int option) {
+        return (flags & option) == 0 ? 0 : Integer.BYTES;
     }
 
     private static boolean readBlock(

@@ -3,6 +3,7 @@
  *
  * <pre>
  * RecordStream        reads the records of any batch without loading them
+ * BatchFraming        finds bytes behind the first compressed frame of a batch
  * BatchDecompressor   decompresses a small batch at once, into a buffer that it reuses
  * BatchEncoder        writes a batch without holding it
  * RecordMemory        the budget for whole batches, whole records and decompressors

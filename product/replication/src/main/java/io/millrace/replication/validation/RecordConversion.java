@@ -2,6 +2,7 @@ package io.millrace.replication.validation;
 
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.records.BatchEncoder;
+import io.millrace.protocol.records.BatchFraming;
 import io.millrace.protocol.records.BatchMemory;
 import io.millrace.protocol.records.RecordMemory;
 import io.millrace.protocol.records.RecordMemory.Lease;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decompresses a batch, checks its records and corrects its largest timestamp. Writes the batch again if the topic has another
- * compression type, or if the records' offsets are not consecutive. Loads no record. For one batch only.
+ * compression type, if the records' offsets are not consecutive, or if bytes follow its frame. Loads no record. For one batch only.
  */
 public final class RecordConversion {
     /** Empty headers compress to almost nothing, but take about 100 bytes of a consumer's heap each. */
@@ -79,7 +80,9 @@ public final class RecordConversion {
             if (invalid != null) {
                 return new Converted.Rejected(invalid);
             }
-            if (!consecutive || target(records, settings) != source(records)) {
+            if (!consecutive
+                    || target(records, settings) != source(records)
+                    || BatchFraming.hasBytesBehindFrame(records, decompressedBytes)) {
                 return compress(records, validation.maxTimestamp());
             }
             RecordBatchValidation.correctTimestamps(records, records.position(), validation.maxTimestamp());

@@ -14,6 +14,7 @@ import static org.apache.kafka.common.record.internal.CompressionType.SNAPPY;
 import static org.apache.kafka.common.record.internal.CompressionType.ZSTD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.protocol.records.BatchFraming;
 import io.millrace.replication.partition.TopicSettings;
 import io.millrace.replication.validation.CompressedForms.Usual;
 import java.nio.ByteBuffer;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -200,6 +202,51 @@ class CompressedBatchOracleTest {
         assertThat(TestBatches.isReadable(unusual.batch())).isEqualTo(unusual.error() == NONE);
 
         assertThat(error(unusual.batch())).isEqualTo(unusual.error());
+    }
+
+    @ParameterizedTest
+    @EnumSource(Usual.class)
+    void storesTheUsualFormsAsTheyAre(Usual form) {
+        ByteBuffer batch = form.batch(plain);
+
+        assertThat(converted(batch)).isSameAs(batch);
+    }
+
+    Stream<Case> bytesBehindTheFrame() {
+        return Stream.concat(
+                Stream.of(Usual.SNAPPY_STREAM, Usual.LZ4, Usual.LZ4_WITH_ALL_OPTIONS)
+                        .map(form ->
+                                of(form + " and a byte", form.codec(), join(form.compress(records), hex("00")), NONE)),
+                Stream.of(Usual.SNAPPY_STREAM, Usual.GZIP)
+                        .map(form -> of(
+                                form + " in two parts",
+                                form.codec(),
+                                join(form.compress(firstHalf), form.compress(secondHalf)),
+                                NONE)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("bytesBehindTheFrame")
+    void writesABatchAgainThatLibrdkafkaCannotRead(Case unusual) {
+        assertThat(kafkaError(unusual.batch())).isEqualTo(NONE);
+        assertThat(new QuickValidation().accepts(unusual.batch(), TopicSettings.DEFAULTS, nowMs, null))
+                .isFalse();
+
+        ByteBuffer stored = converted(unusual.batch());
+
+        assertThat(BatchFraming.hasBytesBehindFrame(stored, records.length)).isFalse();
+        assertThat(MemoryRecords.readableRecords(stored).records())
+                .containsExactlyElementsOf(
+                        MemoryRecords.readableRecords(plain.duplicate()).records());
+    }
+
+    private ByteBuffer converted(ByteBuffer batch) {
+        var result =
+                (RecordConversion.Converted.Batch) new RecordConversion(TopicSettings.DEFAULTS, nowMs).convert(batch);
+        if (result.memory() != null) {
+            result.memory().close();
+        }
+        return result.batch();
     }
 
     @Test

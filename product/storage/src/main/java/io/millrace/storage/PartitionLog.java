@@ -13,6 +13,9 @@ import org.apache.kafka.common.TopicIdPartition;
  * of the log's directory.
  */
 public interface PartitionLog extends LogView {
+    /** Stands for all readers whose fetches cannot be told apart, such as those over HTTP. */
+    int ANONYMOUS_READER = Integer.MIN_VALUE;
+
     TopicIdPartition partition();
 
     /** Changes the configuration for later operations. Existing segments stay as they are. */
@@ -36,7 +39,7 @@ public interface PartitionLog extends LogView {
     /**
      * Keeps the records from this offset on in the page cache, as far as there is room, until the reader has passed them.
      *
-     * @param reader stays the same between the fetches of one consumer or follower
+     * @param reader stays the same between the fetches of one consumer or follower, or is {@link #ANONYMOUS_READER}
      */
     void expectRead(int reader, long offset);
 

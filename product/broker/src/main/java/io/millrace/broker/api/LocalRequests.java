@@ -14,6 +14,7 @@ import io.millrace.protocol.RequestHeader;
 import io.millrace.protocol.ResponseFrame;
 import io.millrace.security.acl.ClientAccess;
 import io.millrace.storage.LogSlice;
+import io.millrace.storage.PartitionLog;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -237,6 +238,11 @@ public final class LocalRequests implements BrokerRequests {
         @Override
         public String connectionId() {
             return CLIENT_ID;
+        }
+
+        @Override
+        public int readerId() {
+            return PartitionLog.ANONYMOUS_READER;
         }
 
         @Override

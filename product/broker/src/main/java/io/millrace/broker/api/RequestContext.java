@@ -85,6 +85,11 @@ public interface RequestContext {
     /** Identifies the connection. */
     String connectionId();
 
+    /** Identifies a consumer between its fetches, so that the records that it has yet to read stay in the page cache. */
+    default int readerId() {
+        return connectionId().hashCode();
+    }
+
     /** False when the client has disconnected, so that delayed requests can end early. Any thread may call this. */
     boolean connected();
 

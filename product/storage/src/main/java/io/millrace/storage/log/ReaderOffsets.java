@@ -29,6 +29,19 @@ public final class ReaderOffsets {
         reader.seenMs = nowMs;
     }
 
+    /**
+     * Counts a fetch whose reader is unknown. A later fetch may come from a faster reader, so each period of {@link #MEMORY_MS} counts as one
+     * reader that stays at the lowest offset of that period.
+     */
+    public synchronized void fetchesAnonymously(long offset, long nowMs) {
+        int id = Integer.MIN_VALUE + (int) (nowMs / MEMORY_MS);
+        long lowest = offset;
+        for (Reader reader : readers) {
+            lowest = reader.id == id ? Math.min(lowest, reader.offset) : lowest;
+        }
+        fetches(id, lowest, nowMs);
+    }
+
     private Reader slotFor(int id, long nowMs) {
         for (int i = 0; i < readers.size(); i++) {
             if (readers.get(i).id == id) {

@@ -6,6 +6,7 @@ import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogListener;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogSlice;
+import io.millrace.storage.PartitionLog;
 import io.millrace.storage.PartitionLog.EpochEnd;
 import io.millrace.storage.append.AppendTask;
 import io.millrace.storage.append.LogDirWorkers;
@@ -211,7 +212,12 @@ public final class SegmentedLog {
     }
 
     void expectRead(int readerId, long offset) {
-        state.readers().fetches(readerId, offset, directory.volume().steadyMs());
+        long nowMs = directory.volume().steadyMs();
+        if (readerId == PartitionLog.ANONYMOUS_READER) {
+            state.readers().fetchesAnonymously(offset, nowMs);
+        } else {
+            state.readers().fetches(readerId, offset, nowMs);
+        }
     }
 
     Optional<EpochEnd> endOf(int leaderEpoch, int currentLeaderEpoch) {

@@ -211,9 +211,7 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
     private void expectRead(Partition partition, FetchedPartition requested) {
         PartitionLog log = partition.logIfOpen();
         if (log != null) {
-            int id = fetcher instanceof Fetcher.Follower follower
-                    ? follower.brokerId()
-                    : context.connectionId().hashCode();
+            int id = fetcher instanceof Fetcher.Follower follower ? follower.brokerId() : context.readerId();
             log.expectRead(id, requested.fetchOffset());
         }
     }

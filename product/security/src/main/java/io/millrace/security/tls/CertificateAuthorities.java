@@ -38,7 +38,7 @@ public final class CertificateAuthorities {
         return Optional.of(highest).filter(CertificateAuthorities::isAuthority);
     }
 
-    private static boolean hasSigned(X509Certificate issuer, X509Certificate signed) {
+    static boolean hasSigned(X509Certificate issuer, X509Certificate signed) {
         if (!issuer.getSubjectX500Principal().equals(signed.getIssuerX500Principal())) {
             return false;
         }
@@ -50,7 +50,7 @@ public final class CertificateAuthorities {
         }
     }
 
-    private static boolean isSelfIssued(X509Certificate certificate) {
+    static boolean isSelfIssued(X509Certificate certificate) {
         return certificate.getSubjectX500Principal().equals(certificate.getIssuerX500Principal());
     }
 

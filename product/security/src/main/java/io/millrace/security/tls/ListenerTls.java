@@ -34,6 +34,7 @@ import javax.security.auth.x500.X500Principal;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
+import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
@@ -158,9 +159,26 @@ public final class ListenerTls {
         if (factory.keystore() == null) {
             throw new KafkaException("no certificate is configured (ssl.keystore.location)");
         }
+        Object password = settings.getOrDefault(
+                SslConfigs.SSL_KEY_PASSWORD_CONFIG, settings.get(SslConfigs.SSL_KEYSTORE_PASSWORD_CONFIG));
+        try {
+            KeyStoreChecks.requireMatchingKeys(
+                    factory.keystore(),
+                    password instanceof Password given ? given.value().toCharArray() : null);
+        } catch (GeneralSecurityException e) {
+            throw new KafkaException("cannot check the private key of the key store", e);
+        }
         // Fails for unknown protocols and ciphers, which would otherwise fail each connection.
         factory.createServerSslEngine("", 0);
         factory.sslContext().getServerSessionContext().setSessionCacheSize(CACHED_SESSIONS_MAX);
+        return factory;
+    }
+
+    /** Loads stores that are going to replace the present ones. */
+    private DefaultSslEngineFactory loadReplacement(Map<String, Object> changed) throws GeneralSecurityException {
+        DefaultSslEngineFactory factory = load(changed);
+        KeyStoreChecks.requireIntermediates(
+                Objects.requireNonNull(engines.keystore()), Objects.requireNonNull(factory.keystore()));
         return factory;
     }
 
@@ -171,7 +189,7 @@ public final class ListenerTls {
      */
     public synchronized void check(Map<String, Object> changed) throws IOException {
         try {
-            DefaultSslEngineFactory candidate = load(withDefaults(changed));
+            DefaultSslEngineFactory candidate = loadReplacement(withDefaults(changed));
             if (engines.truststore() == null && candidate.truststore() != null) {
                 throw invalid(
                         "it has started without a trust store. Add one to the configuration file, and restart", null);
@@ -234,11 +252,11 @@ public final class ListenerTls {
     public synchronized void refresh() {
         try {
             if (engines.shouldBeRebuilt(withFileTypes(settings))) {
-                engines = load(settings);
+                engines = loadReplacement(settings);
                 LOG.info("Listener {}: loaded the changed key store or trust store", listener);
             }
             lastProblem = "";
-        } catch (KafkaException | IllegalArgumentException e) {
+        } catch (KafkaException | IllegalArgumentException | GeneralSecurityException e) {
             String problem = message(e);
             if (!problem.equals(lastProblem)) {
                 LOG.warn(
@@ -259,6 +277,10 @@ public final class ListenerTls {
     private static String message(Throwable failure) {
         Throwable cause = Throwables.getRootCause(failure);
         String message = String.valueOf(failure.getMessage());
+        if ("Certificate chain is not valid".equals(cause.getMessage())) {
+            return "the certificates in the key store do not form a chain. Put the broker's certificate first, then"
+                    + " that of the authority that has signed it, and so on up to the root authority";
+        }
         return cause.equals(failure) ? message : message + " (" + cause.getMessage() + ')';
     }
 
@@ -299,15 +321,9 @@ public final class ListenerTls {
     /** Returns when the first certificate of the listener's chains expires, in ms since 1970. */
     public OptionalLong expiryMs() {
         try {
-            KeyStore store = Objects.requireNonNull(engines.keystore());
-            List<Certificate> all = new ArrayList<>();
-            for (String alias : Collections.list(store.aliases())) {
-                Collections.addAll(
-                        all, Objects.requireNonNullElse(store.getCertificateChain(alias), new Certificate[0]));
-            }
-            return all.stream()
-                    .mapToLong(each ->
-                            ((X509Certificate) each).getNotAfter().toInstant().toEpochMilli())
+            return KeyStoreChecks.chains(Objects.requireNonNull(engines.keystore())).stream()
+                    .flatMap(List::stream)
+                    .mapToLong(each -> each.getNotAfter().toInstant().toEpochMilli())
                     .min();
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("The key store of listener " + listener + " is not loaded", e);

@@ -22,8 +22,8 @@ public final class ClusterKeyFile {
     /**
      * Returns the secrets of a broker with TLS, and creates the file if necessary.
      *
-     * @param given secrets from the operator. They replace those in the file, which then gets a backup beside it. A key that a
-     *     rotation has retired replaces nothing
+     * @param given secrets from the operator. They replace those in the file, which then gets a backup beside it. A key or an
+     *     authority that this broker has retired replaces nothing
      * @param joins whether the broker belongs to a cluster of several brokers, and so cannot create a key itself
      * @throws IOException if there are no secrets. The message tells the operator where to get them
      */
@@ -46,8 +46,13 @@ public final class ClusterKeyFile {
                 kept.map(present -> present.startedWith(wanted)).orElse(wanted);
         if (secrets.hasRetired(wanted.key())) {
             LOG.warn(
-                    "Ignoring the key in --join-key-file or MILLRACE_JOIN_KEY, because a rotation has replaced it. Update it"
+                    "Ignoring --join-key-file or MILLRACE_JOIN_KEY, because a rotation has replaced the key in it. Update it"
                             + " from {}: a new broker cannot join with the old key",
+                    file);
+        } else if (secrets.hasRetiredAuthorityOf(wanted)) {
+            LOG.warn(
+                    "Ignoring the certificate authority in --join-key-file or MILLRACE_JOIN_KEY, because another one has"
+                            + " replaced it. Update it from {}: a new broker would get a certificate of the old authority",
                     file);
         }
         if (kept.equals(Optional.of(secrets))) {

@@ -1,5 +1,7 @@
 package io.millrace.security;
 
+import com.google.common.hash.Hashing;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,13 +14,13 @@ import java.util.stream.Stream;
  * <pre>
  * KEY
  * next KEY              only during a rotation
- * retired FINGERPRINT   one line for each earlier key
+ * retired FINGERPRINT   one line for each earlier key or authority
  * AUTHORITY
  * </pre>
  *
  * @param authority private key and certificate of the authority in PEM; empty if there is none
  * @param next the key that a rotation is distributing. Both keys are valid until the rotation retires the old one
- * @param retired the fingerprints of the keys that rotations have replaced, oldest first
+ * @param retired the fingerprints of the keys and authorities that have been replaced, oldest first
  */
 public record ClusterSecrets(ClusterKey key, String authority, Optional<ClusterKey> next, List<String> retired) {
     private static final String NEXT = "next ";
@@ -82,13 +84,23 @@ public record ClusterSecrets(ClusterKey key, String authority, Optional<ClusterK
     /** Makes the next key the only one, if it has this fingerprint. */
     public ClusterSecrets withOnly(String fingerprint) {
         return next.filter(each -> each.fingerprint().equals(fingerprint))
-                .map(each -> new ClusterSecrets(
-                        each,
-                        authority,
-                        Optional.empty(),
-                        Stream.concat(retired.stream(), Stream.of(key.fingerprint()))
-                                .toList()))
+                .map(each -> new ClusterSecrets(each, authority, Optional.empty(), retiring(key.fingerprint())))
                 .orElse(this);
+    }
+
+    private List<String> retiring(String fingerprint) {
+        return Stream.concat(retired.stream(), Stream.of(fingerprint)).toList();
+    }
+
+    /** Ignores white space, because a copy of the file can have other line ends. */
+    private String authorityFingerprint() {
+        return Hashing.sha256()
+                .hashString(authority.replaceAll("\\s", ""), StandardCharsets.UTF_8)
+                .toString();
+    }
+
+    boolean hasRetiredAuthorityOf(ClusterSecrets other) {
+        return retired.contains(other.authorityFingerprint());
     }
 
     boolean hasRetired(ClusterKey other) {
@@ -97,7 +109,7 @@ public record ClusterSecrets(ClusterKey key, String authority, Optional<ClusterK
 
     /**
      * Returns the secrets of a broker that has these, and that the operator starts with the given ones. A service passes the same ones at
-     * each start, which must not undo a rotation.
+     * each start, which must undo neither a rotation nor the replacement of the authority.
      */
     ClusterSecrets startedWith(ClusterSecrets given) {
         if (hasRetired(given.key)) {
@@ -106,7 +118,13 @@ public record ClusterSecrets(ClusterKey key, String authority, Optional<ClusterK
         if (!keys().contains(given.key)) {
             return given;
         }
-        return given.authority.isEmpty() ? this : withAuthority(given.authority);
+        if (given.authority.isEmpty()
+                || hasRetiredAuthorityOf(given)
+                || given.authorityFingerprint().equals(authorityFingerprint())) {
+            return this;
+        }
+        return new ClusterSecrets(
+                key, given.authority, next, authority.isEmpty() ? retired : retiring(authorityFingerprint()));
     }
 
     /** Does not contain the secrets. */

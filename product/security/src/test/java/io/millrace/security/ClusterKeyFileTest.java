@@ -82,8 +82,29 @@ class ClusterKeyFileTest {
                 .doesNotContain(GIVEN.key().text());
 
         var otherAuthority = new ClusterSecrets(next, "another authority\n");
-        assertThat(ClusterKeyFile.open(meta, Optional.of(otherAuthority), true))
-                .isEqualTo(rotated.withAuthority("another authority\n"));
+        ClusterSecrets replaced = ClusterKeyFile.open(meta, Optional.of(otherAuthority), true);
+        assertThat(replaced.authority()).isEqualTo("another authority\n");
+        assertThat(replaced.keys()).containsExactly(next);
+        assertThat(replaced.retired()).containsAll(rotated.retired());
+    }
+
+    @Test
+    void startWithAnEarlierJoinKeyDoesNotBringAReplacedAuthorityBack() throws IOException {
+        ClusterKeyFile.open(meta, Optional.of(GIVEN.withAuthority("")), true);
+        assertThat(ClusterKeyFile.open(meta, Optional.of(GIVEN), true)).isEqualTo(GIVEN);
+        assertThat(ClusterKeyFile.open(meta, Optional.of(GIVEN.withAuthority("an authority\r\n")), true))
+                .isEqualTo(GIVEN);
+
+        List<ClusterSecrets> files = List.of(GIVEN, GIVEN.withAuthority("second\n"), GIVEN.withAuthority("third\n"));
+        for (ClusterSecrets given : files) {
+            assertThat(ClusterKeyFile.open(meta, Optional.of(given), true).authority())
+                    .isEqualTo(given.authority());
+        }
+
+        for (ClusterSecrets given : files) {
+            assertThat(ClusterKeyFile.open(meta, Optional.of(given), true).authority())
+                    .isEqualTo("third\n");
+        }
     }
 
     @Test

@@ -112,8 +112,8 @@ public final class CommandErrors {
         }
         return "TLS handshake failed: " + message(cause)
                 + ". If the broker's certificate is not trusted, set ssl.truststore.location to its CA"
-                + " certificate in the file for --client-config. The CA certificate of a Millrace"
-                + " broker is meta/ca.pem in its data directory.";
+                + " certificate in the file for --client-config, in place of any ssl.truststore.certificates. The CA"
+                + " certificate of a Millrace broker is meta/ca.pem in its data directory.";
     }
 
     private static String explainClientFailure(KafkaException failure) {

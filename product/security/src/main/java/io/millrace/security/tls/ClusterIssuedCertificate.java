@@ -14,7 +14,6 @@ import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -98,15 +97,18 @@ public final class ClusterIssuedCertificate {
                 OwnerOnlyFile.write(file, store.pem(Keytool.BROKER));
             }
         }
-        writeAuthority(
-                metaDirectory.resolve(AUTHORITY), Pem.of(issuer.getFirst()).getBytes(StandardCharsets.US_ASCII));
+        writeAuthority(metaDirectory.resolve(AUTHORITY), Pem.of(issuer.getFirst()));
         return file;
     }
 
-    /** Replaces the file atomically, and only if its contents change, since clients may read it at any time. */
-    private static void writeAuthority(Path file, byte[] pem) throws IOException {
-        if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), pem)) {
-            DurableFiles.write(file, ByteBuffer.wrap(pem));
+    /**
+     * Replaces the file atomically, since clients may read it at any time. A file that has the certificate stays as it is: while the
+     * authority is being replaced, the operator has added a second one, which clients need for the other brokers.
+     */
+    private static void writeAuthority(Path file, String pem) throws IOException {
+        if (!Files.exists(file)
+                || !Files.readString(file, StandardCharsets.ISO_8859_1).contains(pem)) {
+            DurableFiles.write(file, ByteBuffer.wrap(pem.getBytes(StandardCharsets.US_ASCII)));
         }
     }
 

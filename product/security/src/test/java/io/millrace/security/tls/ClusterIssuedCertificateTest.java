@@ -43,6 +43,19 @@ class ClusterIssuedCertificateTest {
     }
 
     @Test
+    void keepsBothAuthoritiesInTheFileOfClientsDuringAReplacement(@TempDir Path meta) throws Exception {
+        String next = ClusterIssuedCertificate.authority();
+        String both = TrustStoreFile.union(authority, next);
+        Path file = Files.writeString(meta.resolve("ca.pem"), both);
+
+        Path issued = ClusterIssuedCertificate.of(meta, next, List.of("localhost"));
+
+        assertThat(file).hasContent(both);
+        assertThat(Pem.certificates(Files.readString(issued)))
+                .endsWith(Pem.certificates(next).getFirst());
+    }
+
+    @Test
     void listenerDetectsPemFilesOfAnyName(@TempDir Path meta) throws Exception {
         Path issued = ClusterIssuedCertificate.of(meta, authority, List.of("localhost"));
         String stored = Files.readString(meta.resolve("ca.pem"));

@@ -69,8 +69,7 @@ class RotateKeyCommandTest {
         assertThat(rotated).doesNotContain(oldKey).doesNotContain("next ");
         assertThat(List.of(keyFile(folder, 1), keyFile(folder, 2)))
                 .allSatisfy(file -> assertThat(file).hasContent(rotated));
-        assertThat(commands.run("consume orders --until-end"))
-                .containsSubsequence("before", "during", "after");
+        assertThat(commands.run("consume orders --until-end")).containsSubsequence("before", "during", "after");
     }
 
     /** Passes the first key at each start, as a service does. Shares the certificate of broker 0, because issuing one starts a JVM. */

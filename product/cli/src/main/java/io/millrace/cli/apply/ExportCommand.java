@@ -82,7 +82,8 @@ public final class ExportCommand extends AdminCommand {
             return state;
         }
         String gap = "These tables are not submitted, so the cluster does not have their options: "
-                + String.join(", ", tables) + ". Run the 'millrace table create NAME' of each again with --submit. To leave"
+                + String.join(", ", tables)
+                + ". Run the 'millrace table create NAME' of each again with --submit. To leave"
                 + " out the tables that your own jobs write, run: millrace export --submitted-only";
         return new ActualState(state.resources(), state.traits(), List.of(gap), state.foreignTopics());
     }

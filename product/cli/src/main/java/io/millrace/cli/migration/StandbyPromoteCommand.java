@@ -99,8 +99,9 @@ final class StandbyPromoteCommand extends StandbySubcommand {
             String problem = admin.call(ProbeClusterCall.WAY_BACK, new OperationType.Empty())
                     .problem();
             if (!problem.isEmpty()) {
-                reasons.add("The primary could not follow this cluster after a switch. " + Table.printable(problem)
-                        + " Correct that. If an address or a login has changed, run 'millrace standby create --from HOST:PORT' again.");
+                reasons.add(
+                        "The primary could not follow this cluster after a switch. " + Table.printable(problem)
+                                + " Correct that. If an address or a login has changed, run 'millrace standby create --from HOST:PORT' again.");
             }
         }
         return reasons;

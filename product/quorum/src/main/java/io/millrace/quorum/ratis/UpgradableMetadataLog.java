@@ -153,7 +153,8 @@ public final class UpgradableMetadataLog implements MetadataLog {
             if (!image.topics().isEmpty() || hasSettings) {
                 throw new IOException("The broker of " + metaDirectory
                         + " cannot join a cluster, because it already has topics or settings as a cluster of its own, "
-                        + image.clusterId() + ". Two clusters cannot be merged. To keep this one, start the broker without"
+                        + image.clusterId()
+                        + ". Two clusters cannot be merged. To keep this one, start the broker without"
                         + " --join, or put its address first in the list of every broker. To join the other one, start it with an"
                         + " empty data directory. For a copy of its records, see 'millrace migrate --help'");
             }

@@ -1,8 +1,8 @@
 package io.millrace.server.service;
 
+import io.millrace.metadata.config.InvalidSettingsException;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerTlsKeys;
-import io.millrace.metadata.config.InvalidSettingsException;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;

@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.millrace.compat.Checkout;
 import io.millrace.compat.ClusterMetadata;
+import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.FreePort;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.Prerequisite;
 import io.millrace.compat.StartedBroker;
 import io.millrace.compat.StartedPrometheus;
-import io.millrace.compat.ForkedCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -116,7 +116,9 @@ class KafkaMetricNamesIT {
     @Test
     void recordsTheOffsetsOfATopicOnlyWhileAllItsPartitionsHaveThem(@TempDir Path directory) throws IOException {
         Prerequisite.command("promtool");
-        Path test = Files.writeString(directory.resolve("test.yml"), """
+        Path test = Files.writeString(
+                directory.resolve("test.yml"),
+                """
             rule_files: ['RULES']
             tests:
               - interval: 1m

@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.millrace</groupId>
   <artifactId>millrace</artifactId>
-  <version>2.0.0-SNAPSHOT</version>
+  <version>2.0.0</version>
   <packaging>pom</packaging>
   <name>Millrace</name>
   <description>Event streaming that speaks the Apache Kafka protocol, in one program.</description>

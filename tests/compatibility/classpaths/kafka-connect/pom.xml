@@ -6,7 +6,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.millrace</groupId>
   <artifactId>millrace-classpath-kafka-connect</artifactId>
-  <version>2.0.0-SNAPSHOT</version>
+  <version>2.0.0</version>
   <packaging>pom</packaging>
   <name>Millrace class path of kafka-connect</name>
   <dependencies>

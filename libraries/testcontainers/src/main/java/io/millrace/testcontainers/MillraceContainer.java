@@ -15,7 +15,7 @@ public class MillraceContainer extends KafkaContainer {
                         MillraceContainer.class.getPackage().getImplementationVersion(), "latest"));
     }
 
-    /** Uses Millrace's image under another name, such as {@code registry.example.com/millrace:1.2.0}. */
+    /** Uses Millrace's image under another name, such as {@code registry.example.com/millrace:2.0.0}. */
     public MillraceContainer(String image) {
         super(DockerImageName.parse(image).asCompatibleSubstituteFor("apache/kafka"));
     }

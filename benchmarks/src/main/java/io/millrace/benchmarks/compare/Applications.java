@@ -30,6 +30,7 @@ final class Applications {
     private final int rounds = Options.number("rounds");
     private final Duration period = Options.positiveSeconds("seconds");
     private final Duration warmUp = Options.seconds("warm-up");
+    private final FullPageCache.Mode pageCacheMode = FullPageCache.Mode.parse(Options.text("page-cache"));
     private final List<BrokerProgram> programs = BrokerProgram.selected();
     private final ResultTable results = BrokerProgram.table(programs);
     private boolean isWarm;
@@ -47,6 +48,8 @@ final class Applications {
             return results;
         }
         try (var resources = new Resources()) {
+            FullPageCache pageCache = resources.add(new FullPageCache(Options.path("data"), pageCacheMode));
+            pageCache.probe();
             List<MeasuredCluster> clusters = new ArrayList<>();
             for (BrokerProgram program : programs) {
                 System.err.println("Starting " + program.name());
@@ -55,7 +58,7 @@ final class Applications {
                 clusters.getLast().start();
             }
             for (ApplicationLoad load : loads) {
-                measure(load, clusters);
+                measure(load, clusters, pageCache);
             }
         }
         return results;
@@ -73,7 +76,8 @@ final class Applications {
                 .toList();
     }
 
-    private void measure(ApplicationLoad load, List<MeasuredCluster> clusters) throws Exception {
+    private void measure(ApplicationLoad load, List<MeasuredCluster> clusters, FullPageCache pageCache)
+            throws Exception {
         System.err.println("Warming up " + load.name());
         List<Side> sides = new ArrayList<>();
         try (var resources = new Resources()) {
@@ -87,7 +91,9 @@ final class Applications {
                 side.clients.pause(side.brokers());
             }
             warmUp(sides);
-            measureRounds(load, sides);
+            try (var _ = pageCache.fillForSlowLoad()) {
+                measureRounds(load, sides);
+            }
             if (load.hasFixedRate()) {
                 for (Side side : sides) {
                     countAtTheDisk(load, side);

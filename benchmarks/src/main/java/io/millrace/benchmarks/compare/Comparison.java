@@ -35,9 +35,7 @@ final class Comparison {
                     .filter(point -> Options.selects("loads", point.name()))
                     .toList();
             if (!points.isEmpty()) {
-                if (pageCache.probe() != mode) {
-                    System.err.println("This machine does not keep a full page cache, so one is emulated.");
-                }
+                pageCache.probe();
                 measureLoads(points);
             }
         }

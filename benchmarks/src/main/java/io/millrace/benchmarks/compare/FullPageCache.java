@@ -60,17 +60,17 @@ final class FullPageCache implements AutoCloseable {
                 StandardOpenOption.DELETE_ON_CLOSE);
     }
 
-    /** Changes to emulation if the machine does not keep a full page cache. Returns the mode that applies. */
-    Mode probe() throws IOException, InterruptedException {
+    /** Changes to emulation if the machine does not keep a full page cache. */
+    void probe() throws IOException, InterruptedException {
         if (mode == Mode.YES) {
             cache(memory("MemFree"));
             Thread.sleep(OBSERVATION);
             if (memory("MemFree") >= memory("MemTotal") / 4) {
                 file.truncate(0);
                 mode = Mode.EMULATED;
+                System.err.println("This machine does not keep a full page cache, so one is emulated.");
             }
         }
-        return mode;
     }
 
     /** Fills the page cache. The caller closes the result after its load. */

@@ -69,6 +69,14 @@ class ImageTest {
     }
 
     @Test
+    void refusesAVolumeOfKafkaThatItWouldNotUse() throws Exception {
+        var host = image.host("unused");
+        var _ = host.volume("/var/lib/kafka/data");
+
+        host.start("--insecure").awaitOutput("has a volume at /var/lib/kafka/data");
+    }
+
+    @Test
     void acceptsVariablesAndStartScriptOfKafkaContainer() throws Exception {
         var container = new RecordingContainer();
         container.withListener("kafka:19092").withEnv("KAFKA_HEAP_OPTS", "-Xmx1g");

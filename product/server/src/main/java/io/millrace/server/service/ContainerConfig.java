@@ -1,18 +1,24 @@
 package io.millrace.server.service;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.millrace.metadata.config.InvalidSettingsException;
 import io.millrace.metadata.config.StaticConfig;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.server.BrokerConfig;
 import io.millrace.server.KafkaClusterKeys;
 import io.millrace.server.settings.InsecureListenerException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,8 +34,23 @@ public final class ContainerConfig {
     /** Compose files number their brokers from 1. */
     private static final int FIRST_BROKER_ID = 1;
 
-    /** The paths at which Compose files for Kafka's images mount their volumes. Millrace's image has none of them. */
-    private static final List<String> KAFKA_VOLUMES = List.of("/var/lib/kafka/data", "/bitnami/kafka", "/bitnami");
+    /** The paths at which Compose files for Kafka's images mount their volumes. */
+    private static final List<String> KAFKA_VOLUMES =
+            List.of("/var/lib/kafka/data", "/var/lib/kafka", "/bitnami/kafka/data", "/bitnami/kafka", "/bitnami");
+
+    /** Millrace's image has an empty /var/lib/kafka/data, so only a mount point tells of a volume. */
+    record Disks(Set<String> mountPoints, boolean hasRunBefore) {
+        static Disks ofThisProcess() {
+            Path mounts = Path.of("/proc/self/mounts");
+            try (Stream<String> lines = Files.exists(mounts) ? Files.lines(mounts, ISO_8859_1) : Stream.empty()) {
+                return new Disks(
+                        lines.map(line -> line.split(" ", 3)[1]).collect(Collectors.toSet()),
+                        Files.isDirectory(Path.of(DATA, "meta")));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
 
     private ContainerConfig() {}
 
@@ -39,14 +60,11 @@ public final class ContainerConfig {
      */
     public static BrokerConfig of(
             Map<String, String> file, Map<String, String> environment, Map<String, String> options) {
-        return of(file, environment, options, Files::isDirectory);
+        return of(file, environment, options, Disks.ofThisProcess());
     }
 
     static BrokerConfig of(
-            Map<String, String> file,
-            Map<String, String> environment,
-            Map<String, String> options,
-            Predicate<Path> isDirectory) {
+            Map<String, String> file, Map<String, String> environment, Map<String, String> options, Disks disks) {
         KafkaImageVariables kafka = KafkaImageVariables.of(environment);
         if (!kafka.ignored().isEmpty()) {
             LOG.warn(
@@ -73,7 +91,7 @@ public final class ContainerConfig {
             settings.putIfAbsent("insecure", "true");
         }
         if (!isSet.test(BrokerConfigs.LOG_DIR) && !isSet.test(BrokerConfigs.LOG_DIRS) && !isSet.test("data.dir")) {
-            requireNoUnusedVolume(isDirectory);
+            requireNoUnusedVolume(disks);
         }
         addDefaults(settings, isSet);
         BrokerConfig config = parse(settings, environment, options);
@@ -114,9 +132,9 @@ public final class ContainerConfig {
     }
 
     /** A broker that has run before keeps its directory. */
-    private static void requireNoUnusedVolume(Predicate<Path> isDirectory) {
+    private static void requireNoUnusedVolume(Disks disks) {
         for (String volume : KAFKA_VOLUMES) {
-            if (isDirectory.test(Path.of(volume)) && !isDirectory.test(Path.of(DATA, "meta"))) {
+            if (disks.mountPoints().contains(volume) && !disks.hasRunBefore()) {
                 throw new InvalidSettingsException(
                         "The container has a volume at " + volume + ", but the records would be stored in " + DATA
                                 + ". Mount the volume at " + DATA + " instead, or set MILLRACE_LOG_DIRS=" + volume

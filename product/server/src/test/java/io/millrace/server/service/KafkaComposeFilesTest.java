@@ -54,7 +54,11 @@ class KafkaComposeFilesTest {
             "org.apache.kafka.common.security.plain.PlainLoginModule required user_a=\"b\";";
 
     /** A later line replaces an earlier one, and a line with only a name removes the variable. */
-    private static BrokerConfig config(String variables, String... directories) {
+    private static BrokerConfig config(String variables, String... mountPoints) {
+        return config(variables, new ContainerConfig.Disks(Set.of(mountPoints), false));
+    }
+
+    private static BrokerConfig config(String variables, ContainerConfig.Disks disks) {
         Map<String, String> environment = new HashMap<>();
         variables.lines().map(line -> line.split("=", 2)).forEach(line -> {
             environment.remove(line[0]);
@@ -62,8 +66,7 @@ class KafkaComposeFilesTest {
                 environment.put(line[0], line[1]);
             }
         });
-        Set<String> existing = Set.of(directories);
-        return ContainerConfig.of(Map.of(), environment, Map.of(), path -> existing.contains(path.toString()));
+        return ContainerConfig.of(Map.of(), environment, Map.of(), disks);
     }
 
     private static void assertRefused(String variables, String... advice) {
@@ -208,7 +211,8 @@ class KafkaComposeFilesTest {
         assertThat(config(single + "MILLRACE_LOG_DIRS=/bitnami/kafka", "/bitnami/kafka")
                         .directories())
                 .containsExactly(Path.of("/bitnami/kafka"));
-        assertThat(config(single, "/bitnami/kafka", "/var/lib/millrace/meta").directories())
+        assertThat(config(single, new ContainerConfig.Disks(Set.of("/bitnami/kafka"), true))
+                        .directories())
                 .as("of a broker that has run before")
                 .containsExactly(Path.of("/var/lib/millrace"));
     }

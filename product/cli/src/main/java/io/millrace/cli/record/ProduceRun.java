@@ -20,15 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,15 +32,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProduceRun {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
-
-    /**
-     * The most that waits for an acknowledgement. The producer's own buffer has to fit the largest record. If that were filled, records
-     * would expire in it behind a slow link or disk, and the garbage collector would copy them again and again.
-     */
-    private static final int BACKLOG_BYTES_MAX = 4 << 20;
-
-    /** Counts for the objects that the producer keeps with each record. */
-    private static final int RECORD_OVERHEAD_BYTES = 100;
 
     private final String topic;
     private final RecordPreparation preparation;
@@ -56,15 +42,12 @@ final class ProduceRun {
     private final long startNanos = System.nanoTime();
 
     private final AcknowledgedRecords acknowledged = new AcknowledgedRecords();
-    private final AtomicLong answeredWeight = new AtomicLong();
+    private final SendBacklog backlog = new SendBacklog(System::nanoTime);
+    private final EarliestFailure failure = new EarliestFailure();
 
-    /** For the command's thread, as is the next field. */
-    private long sentWeight;
+    /** For the command's thread. */
+    private long sentRecords;
 
-    /** The backlog cannot be full before so much is sent. */
-    private long sentWeightMax = BACKLOG_BYTES_MAX;
-
-    private volatile @Nullable CliException failure;
     private volatile boolean interrupted;
     private boolean summaryPrinted;
     /** The record that the producer has not accepted yet. Guarded by this object's lock. */
@@ -74,6 +57,7 @@ final class ProduceRun {
 
     /** Receives the answer to one record. */
     private final class SentRecord implements Callback {
+        private final long position = sentRecords;
         private final InputPlace place;
         private final int size;
         private final int weight;
@@ -81,13 +65,13 @@ final class ProduceRun {
 
         SentRecord(ProducerRecord<byte[], byte[]> next, InputPlace place) {
             this.place = place;
-            this.size = size(next.key()) + size(next.value());
-            this.weight = size + size(next.headers()) + RECORD_OVERHEAD_BYTES;
+            this.size = SendBacklog.size(next.key()) + SendBacklog.size(next.value());
+            this.weight = SendBacklog.weight(next);
         }
 
         @Override
         public void onCompletion(@Nullable RecordMetadata metadata, @Nullable Exception error) {
-            answeredWeight.addAndGet(weight);
+            backlog.answered(weight);
             if (error == null && metadata != null) {
                 acknowledged.add(metadata, size);
             } else {
@@ -111,7 +95,6 @@ final class ProduceRun {
             throws IOException {
         boolean showsProgress = input.isFile() || (Terminal.isStderrTerminal() && !Terminal.isStdinTerminal());
         sender = Thread.currentThread();
-        long sent = 0;
 
         while (!isStopped()) {
             ProducerRecord<byte[], byte[]> next = readNext(producer, reader, parser);
@@ -119,7 +102,7 @@ final class ProduceRun {
                 break;
             }
             send(producer, next, parser.wasCopy(), reader.place());
-            long count = ++sent;
+            long count = ++sentRecords;
 
             if (showsProgress) {
                 progress.update(() -> String.format(Locale.ROOT, "%,d records, %s", count, input.progress()));
@@ -139,7 +122,8 @@ final class ProduceRun {
         producer.close(CLOSE_TIMEOUT);
         synchronized (this) {
             if (blocked != null && !blocked.isAnswered) {
-                fail(stoppedBeforeResponse(blocked.place));
+                InputPlace place = blocked.place;
+                failure.add(blocked.position, () -> stoppedBeforeResponse(place));
             }
         }
     }
@@ -161,14 +145,14 @@ final class ProduceRun {
         }
     }
 
-    /** The first failure, or null. */
+    /** The failure that comes first in the input, or null. */
     @Nullable
     CliException failure() {
-        return failure;
+        return failure.get();
     }
 
     private boolean isStopped() {
-        return failure != null || interrupted;
+        return failure() != null || interrupted;
     }
 
     /** Returns null at the end of the input, and after an invalid item. */
@@ -202,7 +186,7 @@ final class ProduceRun {
         String before = records > 1
                 ? String.format(Locale.ROOT, "The %,d records before it were", records)
                 : records == 1 ? "The record before it was" : "Nothing was";
-        fail(CliException.usage(message + ". " + before + " sent.", cause));
+        failure.add(sentRecords, () -> CliException.usage(message + ". " + before + " sent.", cause));
     }
 
     private void flush(Producer<byte[], byte[]> producer) {
@@ -218,17 +202,11 @@ final class ProduceRun {
         try {
             var _ = producer.send(preparation.prepare(next, isCopy, producer), sent);
         } catch (RuntimeException e) {
-            fail(interrupted ? stoppedBeforeResponse(place) : explain(e, place));
+            failure.add(sent.position, () -> interrupted ? stoppedBeforeResponse(place) : explain(e, place));
             var _ = Thread.interrupted(); // clears the interrupt, which was meant for this call only
         }
         setBlocked(null);
-        sentWeight += sent.weight;
-        if (sentWeight > sentWeightMax) {
-            sentWeightMax = answeredWeight.get() + BACKLOG_BYTES_MAX;
-            if (sentWeight > sentWeightMax) {
-                flush(producer);
-            }
-        }
+        backlog.sent(sent.weight, () -> flush(producer));
     }
 
     private synchronized void setBlocked(@Nullable SentRecord sent) {
@@ -237,29 +215,11 @@ final class ProduceRun {
 
     private synchronized void failAt(SentRecord sent, Exception cause) {
         boolean wasAccepted = !sent.equals(blocked);
-        if (failure == null) {
-            failure = wasAccepted && !isRefusal(cause) ? unacknowledged(cause, sent.place) : explain(cause, sent.place);
-        }
-    }
-
-    private synchronized void fail(CliException cause) {
-        if (failure == null) {
-            failure = cause;
-        }
-    }
-
-    /** After a timeout, a lost connection or a forced close, the broker may have the record. */
-    private static boolean isRefusal(Exception error) {
-        return error instanceof ApiException && !(error instanceof RetriableException);
-    }
-
-    private static CliException unacknowledged(Exception error, InputPlace place) {
-        CliException explained = CommandErrors.explain(error);
-        return new CliException(
-                explained.exitCode(),
-                place.subject() + " was not acknowledged, so it and later records may or may not be in the topic: "
-                        + explained.getMessage(),
-                error);
+        failure.add(
+                sent.position,
+                () -> wasAccepted && !EarliestFailure.isRefusal(cause)
+                        ? EarliestFailure.unacknowledged(sent.place.subject(), cause)
+                        : explain(cause, sent.place));
     }
 
     private static CliException stoppedBeforeResponse(InputPlace place) {
@@ -297,7 +257,7 @@ final class ProduceRun {
                 totals.ranges().size() == 1 ? "" : "s",
                 topic,
                 seconds,
-                failure == null ? "" : ", then an error");
+                failure() == null ? "" : ", then an error");
     }
 
     private Map<String, @Nullable Object> toJson() {
@@ -317,18 +277,6 @@ final class ProduceRun {
                 "partitions",
                 partitions,
                 "complete",
-                failure == null);
-    }
-
-    private static int size(Headers headers) {
-        int size = 0;
-        for (Header header : headers) {
-            size += header.key().length() + size(header.value());
-        }
-        return size;
-    }
-
-    private static int size(byte @Nullable [] bytes) {
-        return bytes == null ? 0 : bytes.length;
+                failure() == null);
     }
 }

@@ -120,6 +120,7 @@ public final class ReplayCommand extends ResultCommand {
 
     @Override
     public Integer call() {
+        client.configureLogging();
         try (RegistryConnection connection = registry.open(client)) {
             return replay(decode.decoding(connection, schemaFiles.read(), err()));
         }

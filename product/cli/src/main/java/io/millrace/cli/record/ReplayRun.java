@@ -9,12 +9,10 @@ import io.millrace.formats.HeaderNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
-import org.jspecify.annotations.Nullable;
 
 /** Sends copies of records to a topic. The command's thread sends, and the producer's thread counts. */
 final class ReplayRun implements RecordDestination {
@@ -28,7 +26,11 @@ final class ReplayRun implements RecordDestination {
     private final boolean dryRun;
     private final ProgressLine progress;
     private final AtomicLong sent = new AtomicLong();
-    private final AtomicReference<@Nullable CliException> failure = new AtomicReference<>();
+    private final SendBacklog backlog = new SendBacklog(System::nanoTime);
+    private final EarliestFailure failure = new EarliestFailure();
+
+    /** For the command's thread. */
+    private long readRecords;
 
     @FunctionalInterface
     interface Placement {
@@ -54,17 +56,18 @@ final class ReplayRun implements RecordDestination {
 
     @Override
     public void accept(ConsumerRecord<byte[], byte[]> next) {
-        String source = next.topic() + '-' + next.partition() + '@' + next.offset();
+        long position = readRecords++;
+        String source = "Record " + next.topic() + '-' + next.partition() + '@' + next.offset();
         if (next.key() == null && next.value() == null && next.headers().lastHeader(DEAD_LETTER_HEADER) != null) {
-            fail(
-                    source,
-                    CliException.failed(
-                            "It only refers to the failed record. Give it back to its share group with 'millrace queue redrive GROUP'."));
+            String reason =
+                    "It only refers to the failed record. Give it back to its share group with 'millrace queue redrive GROUP'.";
+            failure.add(position, () -> notSent(source, CliException.failed(reason)));
         }
         Header[] original = next.headers().toArray();
         dropped.see(original);
         Header[] headers = dropped.remaining(SpringRetries.headersOfCopy(original, target));
-        HeaderNames.copyProblem(headers).ifPresent(reason -> fail(source, CliException.failed(reason)));
+        HeaderNames.copyProblem(headers)
+                .ifPresent(reason -> failure.add(position, () -> notSent(source, CliException.failed(reason))));
         if (failure.get() != null) {
             return;
         }
@@ -77,19 +80,22 @@ final class ReplayRun implements RecordDestination {
             return;
         }
         DeadLetterOrigin.markAsReplayed(copy.headers(), next.topic(), next.partition(), next.offset());
+        int weight = SendBacklog.weight(copy);
         var _ = producer.send(copy, (_, error) -> {
+            backlog.answered(weight);
             if (error == null) {
                 sent.incrementAndGet();
+            } else if (EarliestFailure.isRefusal(error)) {
+                failure.add(position, () -> notSent(source, CommandErrors.explain(error)));
             } else {
-                fail(source, CommandErrors.explain(error));
+                failure.add(position, () -> EarliestFailure.unacknowledged(source, error));
             }
         });
+        backlog.sent(weight, producer::flush);
     }
 
-    private void fail(String source, CliException cause) {
-        failure.compareAndSet(
-                null,
-                new CliException(cause.exitCode(), "Record " + source + " was not sent. " + cause.getMessage(), cause));
+    private static CliException notSent(String source, CliException cause) {
+        return new CliException(cause.exitCode(), source + " was not sent. " + cause.getMessage(), cause);
     }
 
     @Override

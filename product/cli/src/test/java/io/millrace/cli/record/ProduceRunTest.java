@@ -11,8 +11,13 @@ import java.io.Writer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -22,11 +27,19 @@ import org.junit.jupiter.api.io.TempDir;
 class ProduceRunTest {
     private final PrintWriter ignored = new PrintWriter(Writer.nullWriter());
     private final ProduceRun run = new ProduceRun("t", (next, _, _) -> next, false, ignored, ignored);
+    private final List<Callback> callbacks = new ArrayList<>();
     private int flushes;
 
     /** Responds only while the command waits. */
     private final MockProducer<byte[], byte[]> producer =
             new MockProducer<>(false, null, new ByteArraySerializer(), new ByteArraySerializer()) {
+                @Override
+                public synchronized Future<RecordMetadata> send(
+                        ProducerRecord<byte[], byte[]> next, Callback callback) {
+                    callbacks.add(callback);
+                    return super.send(next, callback);
+                }
+
                 @Override
                 public synchronized void flush() {
                     flushes++;
@@ -43,12 +56,23 @@ class ProduceRunTest {
     }
 
     @Test
-    void waitsForASlowBrokerAfterEachFourMegabytes() throws IOException {
+    void waitsForTheBrokerWhenTheBacklogIsFull() throws IOException {
         send(("x".repeat(100_000) + '\n').repeat(100));
 
-        assertThat(flushes).isEqualTo(3);
+        assertThat(flushes).isGreaterThanOrEqualTo(3);
         assertThat(producer.history()).hasSize(100);
         assertThat(run.failure()).isNull();
+    }
+
+    @Test
+    void namesTheFirstLineWithoutAcknowledgementWhenALaterOneFailsEarlier() throws IOException {
+        beforeFlush = () -> {
+            callbacks.get(2).onCompletion(null, new TimeoutException("expired in the queue"));
+            callbacks.get(1).onCompletion(null, new TimeoutException("expired in flight"));
+        };
+        send("a\nb\nc\n");
+
+        assertThat(run.failure()).hasMessageStartingWith("Line 2 was not acknowledged");
     }
 
     @Test

@@ -151,7 +151,12 @@ public final class BrokerFixture implements AutoCloseable {
         cluster.register(1, false, TestCluster.LISTENER);
         cluster.register(2, false, TestCluster.LISTENER);
         cluster.create(topic, List.of(List.of(2, 0, 1)), Map.of());
-        ByteBuffer fetched = batch("a");
+        appendAsFollower(topic, batch("a"));
+        cluster.changeState(2, BrokerState.FENCED);
+    }
+
+    /** Stores the first batch of partition 0, which another broker leads. */
+    public void appendAsFollower(String topic, ByteBuffer fetched) {
         RecordBatchFormat.assign(fetched, 0, 0, 0);
         var durable = new CompletableFuture<Errors>();
         partition(topic, 0)
@@ -166,7 +171,6 @@ public final class BrokerFixture implements AutoCloseable {
                     }
                 });
         assertThat(durable).succeedsWithin(1, TimeUnit.MINUTES).isEqualTo(Errors.NONE);
-        cluster.changeState(2, BrokerState.FENCED);
     }
 
     public void configure(String topic, Map<String, String> configs) {

@@ -187,12 +187,11 @@ final class PendingProduce extends PendingWrite {
             if (error == Errors.NONE) {
                 unknownProducers.appended(arrival);
             }
-            // All clients retry after NOT_ENOUGH_REPLICAS. The errors about sequences are fatal for some.
-            super.completed(
-                    error == Errors.UNKNOWN_PRODUCER_ID ? Errors.NOT_ENOUGH_REPLICAS : error,
-                    message,
-                    baseOffset,
-                    appendTimeMs);
+            // All clients retry after NOT_ENOUGH_REPLICAS. The errors about sequences are fatal for some. After a gap,
+            // librdkafka takes a new epoch, in which it can write batches of other partitions a second time.
+            boolean needsRetry = error == Errors.UNKNOWN_PRODUCER_ID
+                    || (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER && arrival.followsUnwritten());
+            super.completed(needsRetry ? Errors.NOT_ENOUGH_REPLICAS : error, message, baseOffset, appendTimeMs);
         }
     }
 }

@@ -33,8 +33,11 @@ final class UnknownProducers {
 
     record Writer(TopicIdPartition partition, long producerId, short epoch) {}
 
-    /** @param mayOvertake whether an earlier batch of the writer may still be missing */
-    record Arrival(Writer writer, int sequence, long nanos, boolean mayOvertake) {}
+    /**
+     * @param mayOvertake whether an earlier batch of the writer may still be missing
+     * @param followsUnwritten whether this broker has itself received such a batch
+     */
+    record Arrival(Writer writer, int sequence, long nanos, boolean mayOvertake, boolean followsUnwritten) {}
 
     UnknownProducers(long heapBytesMax) {
         this.entriesMax = heapBytesMax / ENTRY_BYTES;
@@ -50,7 +53,7 @@ final class UnknownProducers {
         var writer = new Writer(
                 partition, RecordBatchFormat.producerId(batch, at), RecordBatchFormat.producerEpoch(batch, at));
         int sequence = RecordBatchFormat.baseSequence(batch, at);
-        var arrival = new Arrival(writer, sequence, nowNanos, false);
+        var arrival = new Arrival(writer, sequence, nowNanos, false, false);
         if (writer.producerId() < 0) {
             return arrival;
         }
@@ -60,7 +63,7 @@ final class UnknownProducers {
         // Without room to recognise its retry, a refused producer would never get through.
         boolean mayOvertake =
                 last == null ? hasRoom && nowNanos - electedNanos < KEPT_NANOS : isAfter(sequence, last.sequence());
-        return mayOvertake ? new Arrival(writer, sequence, nowNanos, true) : arrival;
+        return mayOvertake ? new Arrival(writer, sequence, nowNanos, true, last != null) : arrival;
     }
 
     /** The log has the batch, and checks the sequences of its producer from now on. */

@@ -2,14 +2,19 @@ package io.millrace.broker.api.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.BrokerFixture;
+import io.millrace.broker.api.TestCluster;
+import io.millrace.metadata.BrokerState;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -34,16 +39,19 @@ class UnknownProducersTest {
         try (var broker = new BrokerFixture(directory)) {
             broker.create("t", 1);
             broker.produce("t", 0, batch(8, 0));
-            var handler = broker.produceHandler();
-            List<Errors> errors = new ArrayList<>();
-            for (int sequence : sequences) {
-                var request = BrokerFixture.produceRequest("t", 0, batch(7, sequence));
-                var response = broker.send(handler, 12, request, ProduceResponseData.class);
-                errors.add(
-                        Errors.forCode(BrokerFixture.partitionResponse(response).errorCode()));
-            }
-            return errors;
+            return produce(broker, broker.produceHandler(), sequences);
         }
+    }
+
+    private static List<Errors> produce(BrokerFixture broker, ApiHandler<ProduceRequestData> handler, int... sequences)
+            throws Exception {
+        List<Errors> errors = new ArrayList<>();
+        for (int sequence : sequences) {
+            var request = BrokerFixture.produceRequest("t", 0, batch(7, sequence));
+            var response = broker.send(handler, 12, request, ProduceResponseData.class);
+            errors.add(Errors.forCode(BrokerFixture.partitionResponse(response).errorCode()));
+        }
+        return errors;
     }
 
     private boolean isRefused(long producerId, int sequence, long nowNanos) {
@@ -75,6 +83,23 @@ class UnknownProducersTest {
     @Test
     void acceptsRetryOfAProducerWhoseStateHasExpired(@TempDir Path directory) throws Exception {
         assertThat(produce(directory, 50, 51, 50, 51)).containsExactly(RETRY, RETRY, Errors.NONE, Errors.NONE);
+    }
+
+    @Test
+    void newLeaderReportsNoGapBehindABatchThatItHasRefusedAsAFollower(@TempDir Path directory) throws Exception {
+        try (var broker = new BrokerFixture(directory)) {
+            broker.cluster.register(1, false, TestCluster.LISTENER);
+            broker.cluster.create("t", List.of(List.of(1, 0)), Map.of());
+            broker.appendAsFollower("t", batch(7, 0));
+            var handler = broker.produceHandler();
+            assertThat(produce(broker, handler, 1)).containsExactly(Errors.NOT_LEADER_OR_FOLLOWER);
+
+            broker.cluster.changeState(1, BrokerState.FENCED);
+
+            assertThat(produce(broker, handler, 2, 3, 1, 2, 3))
+                    .containsExactly(RETRY, RETRY, Errors.NONE, Errors.NONE, Errors.NONE);
+            assertThat(produce(broker, handler, 9, 9)).containsOnly(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        }
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -48,6 +49,7 @@ record PartitionMetrics(MetadataLog metadata, Replicas replicas, int partitionsM
     /** Has the offsets that a consumer would be told now. */
     private List<Offsets> offsets(Map<TopicPartition, PartitionImage> chosen) {
         List<Offsets> offsets = new ArrayList<>();
+        List<Partition> closed = new ArrayList<>();
         for (TopicPartition id : chosen.keySet()) {
             Partition partition = replicas.partition(id.topic(), id.partition());
             if (partition == null || partition.check(ANY_EPOCH) != Errors.NONE) {
@@ -55,13 +57,22 @@ record PartitionMetrics(MetadataLog metadata, Replicas replicas, int partitionsM
             }
             PartitionLog log = partition.logIfOpen();
             if (log == null) {
-                var _ = partition.log(); // for the next scrape. The store reports a log that it cannot open
+                closed.add(partition);
             } else if (!partition.isBehindEarlierLeader()) {
                 offsets.add(new Offsets(
                         id, log.logStartOffset(), partition.highWatermark().offset()));
             }
         }
+        openForNextScrape(closed);
         return offsets;
+    }
+
+    /** Opens one log after the other, because thousands at once would delay this scrape beyond its timeout. The store reports failures. */
+    private static void openForNextScrape(List<Partition> closed) {
+        CompletableFuture<?> previous = CompletableFuture.completedFuture(null);
+        for (Partition partition : closed) {
+            previous = previous.handleAsync((_, _) -> partition.log()).thenCompose(opening -> opening);
+        }
     }
 
     void addOfController(MetricFamilies metrics) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.internals.Topic;
 
 /** Translates the {@code KafkaTopic} resources of Strimzi into entries of the section {@code topics}. One instance reads the files of a run. */
 final class StrimziTopics {
@@ -28,8 +29,19 @@ final class StrimziTopics {
     static List<YamlValue> resources(YamlValue document) {
         String kind = document.require("kind").word();
         return kind.equals("List") || kind.equals(KIND + "List")
-                ? document.require("items").items()
+                ? document.require("items").items().stream()
+                        .filter(item -> !isInternal(item))
+                        .toList()
                 : List.of(document);
+    }
+
+    /** Older operators create resources for Kafka's internal topics and for their own. */
+    private static boolean isInternal(YamlValue resource) {
+        return resource.find("spec")
+                .flatMap(spec -> spec.find("topicName"))
+                .map(YamlValue::word)
+                .filter(name -> Topic.isInternal(name) || name.startsWith("__strimzi"))
+                .isPresent();
     }
 
     /** Returns an entry with the name of the topic. What Kubernetes adds, such as the status, has no effect. */
@@ -72,13 +84,22 @@ final class StrimziTopics {
     }
 
     private static void requireManaged(YamlValue metadata) {
-        metadata.find("annotations")
-                .flatMap(annotations -> annotations.find("strimzi.io/managed"))
-                .filter(managed -> managed.text().equalsIgnoreCase("false"))
-                .ifPresent(managed -> {
-                    throw managed.error("Strimzi does not apply this resource, so its settings may be outdated."
+        annotation(metadata, "strimzi.io/managed", "false")
+                .or(() -> annotation(metadata, "strimzi.io/pause-reconciliation", "true"))
+                .ifPresent(annotation -> {
+                    throw annotation.error("Strimzi does not apply this resource, so its settings may be outdated."
                             + " Remove the resource, or remove the annotation to apply it.");
                 });
+        metadata.find("deletionTimestamp").ifPresent(time -> {
+            throw time.error(
+                    "Kubernetes is deleting this resource. Wait until it is gone, or remove it from the files.");
+        });
+    }
+
+    private static Optional<YamlValue> annotation(YamlValue metadata, String name, String value) {
+        return metadata.find("annotations")
+                .flatMap(annotations -> annotations.find(name))
+                .filter(annotation -> annotation.text().equalsIgnoreCase(value));
     }
 
     private void requireOneCluster(YamlValue label) {

@@ -73,6 +73,8 @@ class StrimziTopicsTest {
                 namespace: kafka
               spec: {config: {}, partitions: 6, topicName: Orders_V2}
               status: {topicName: Orders_V2, conditions: [{status: "True", type: Ready}]}
+            - {apiVersion: kafka.strimzi.io/v1, kind: KafkaTopic, metadata: {name: o}, spec: {topicName: __consumer_offsets}}
+            - {apiVersion: kafka.strimzi.io/v1, kind: KafkaTopic, metadata: {name: s}, spec: {topicName: __strimzi_store_topic}}
             kind: List
             metadata: {resourceVersion: ""}
             """)).isEqualTo(parse("topics: {Orders_V2: {partitions: 6}}"));
@@ -110,6 +112,7 @@ class StrimziTopicsTest {
             metadata: {name: a}/spec: {replicas: 0}                | :4: Invalid value '0' for replicas
             metadata: {name: a}/config: {retention.ms: 1}          | :4: Unknown field 'config'
             metadata: {name: a}/spec: {config: {retention.m: 1}}   | :4: Unknown setting 'retention.m'
+            metadata: {name: a, deletionTimestamp: now}            | :3: Kubernetes is deleting
             metadata: {generateName: a}                            | :3: The field 'name' is missing
             metadata: {name: a}/spec: {topicName: __consumer_offsets} | :4: __consumer_offsets is an internal topic
             """)
@@ -120,6 +123,9 @@ class StrimziTopicsTest {
     @Test
     void refusesATopicThatStrimziDoesNotManage() {
         assertThatThrownBy(() -> parse(TOPIC + "metadata: {name: a, annotations: {strimzi.io/managed: 'false'}}"))
+                .hasMessageContaining("may be outdated");
+        assertThatThrownBy(() ->
+                        parse(TOPIC + "metadata: {name: a, annotations: {strimzi.io/pause-reconciliation: 'true'}}"))
                 .hasMessageContaining("may be outdated");
     }
 }

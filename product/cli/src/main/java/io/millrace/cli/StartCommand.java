@@ -35,9 +35,6 @@ final class StartCommand {
 
     private static final Duration LOG_TIMEOUT = Duration.ofSeconds(2);
 
-    /** The id in the server.properties that Kafka shipped for ZooKeeper. */
-    private static final int KAFKA_FILE_BROKER_ID = 0;
-
     private final PrintWriter out;
 
     StartCommand(PrintWriter out) {
@@ -157,7 +154,7 @@ final class StartCommand {
             BrokerConfig config = BrokerConfig.of(file, System.getenv(), options.settings());
             Map<String, String> written = new HashMap<>(file);
             written.putAll(options.settings());
-            new KafkaClusterKeys(written).requireJoin(config, KAFKA_FILE_BROKER_ID, key -> key);
+            new KafkaClusterKeys(written).checkFile(config);
             return config;
         } catch (InvalidConfigurationException e) {
             throw CliException.usage(String.valueOf(e.getMessage()), e);

@@ -28,7 +28,8 @@ class KafkaFilesTest {
                 "node.id=1\ncontroller.quorum.voters=1@127.0.0.1:1,2@127.0.0.1:2",
                 "node.id=2\ncontroller.quorum.voters=1@127.0.0.1:1",
                 "process.roles=broker\ncontroller.quorum.bootstrap.servers=localhost:1",
-                "broker.id=1\nzookeeper.connect=localhost:1"
+                "broker.id=1\nzookeeper.connect=localhost:1",
+                "broker.id=0\nzookeeper.connect=localhost:1\ndefault.replication.factor=3"
             })
     void brokerOfALargerClusterDoesNotStartAlone(String properties) throws IOException {
         Path file = Files.writeString(directory.resolve("server.properties"), properties);

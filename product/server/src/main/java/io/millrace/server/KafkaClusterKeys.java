@@ -16,9 +16,14 @@ import java.util.stream.Stream;
  * over those.
  */
 public final class KafkaClusterKeys {
+    /** The id in the server.properties that Kafka shipped for ZooKeeper. */
+    private static final int FILE_BROKER_ID = 0;
+
     private static final String VOTERS = "controller.quorum.voters";
     private static final String BOOTSTRAP_SERVERS = "controller.quorum.bootstrap.servers";
     private static final String ZOOKEEPER = "zookeeper.connect";
+    private static final String BROKER_LISTENER = "inter.broker.listener.name";
+    private static final String BROKER_PROTOCOL = "security.inter.broker.protocol";
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
 
     private final Map<String, String> settings;
@@ -56,6 +61,12 @@ public final class KafkaClusterKeys {
         return mayBeController() && hosts.size() > 1 && areDistinct ? hosts : List.of();
     }
 
+    /** @throws InvalidSettingsException if a broker with this file would not become part of its cluster as it would with Kafka */
+    public void checkFile(BrokerConfig config) {
+        requireJoin(config, FILE_BROKER_ID, key -> key);
+        requireBrokerListenerFirst(config);
+    }
+
     /**
      * Refuses to start a single broker whose configuration is that of a larger Kafka cluster.
      *
@@ -70,7 +81,8 @@ public final class KafkaClusterKeys {
         if (!controllers().isEmpty()) {
             cause = Optional.of(controllersKey()).filter(_ -> !isOnlyController(id));
         } else {
-            cause = Optional.of(ZOOKEEPER).filter(key -> !items(key).isEmpty() && !id.equals(String.valueOf(firstId)));
+            cause = Optional.of(ZOOKEEPER)
+                    .filter(key -> !items(key).isEmpty() && (!id.equals(String.valueOf(firstId)) || expectsReplicas()));
         }
         if (cause.isEmpty() || config.node().isMember()) {
             return;
@@ -80,9 +92,37 @@ public final class KafkaClusterKeys {
                 spelling.apply(key) + '=' + String.join(",", items(key))
                         + " does not tell Millrace where the other brokers are, so each broker would start a cluster of its own."
                         + " Give every broker the same " + spelling.apply("join")
-                        + "=HOST:PORT,... or --join, with the address of each broker's first listener. If this is the only broker, remove "
+                        + "=HOST:PORT,... or --join, with the address of each broker's first listener that is not for controllers. If this is the only broker, remove "
                         + spelling.apply(key) + ". Millrace needs no ZooKeeper and no separate controllers",
                 key);
+    }
+
+    private boolean expectsReplicas() {
+        return Stream.of("default.replication.factor", "offsets.topic.replication.factor", "min.insync.replicas")
+                .flatMap(key -> items(key).stream())
+                .anyMatch(count -> !count.equals("1"));
+    }
+
+    /**
+     * Refuses to form a cluster on another listener than the one that Kafka's brokers would use. A member keeps the listener that it has.
+     *
+     * @throws InvalidSettingsException if the broker is about to join, and the listener for brokers is not its first one
+     */
+    private void requireBrokerListenerFirst(BrokerConfig config) {
+        String key = items(BROKER_LISTENER).isEmpty() ? BROKER_PROTOCOL : BROKER_LISTENER;
+        List<String> names = items(BrokerConfigs.LISTENERS).stream()
+                .map(listener -> listener.replaceFirst("://.*", ""))
+                .filter(name -> !items("controller.listener.names").contains(name))
+                .toList();
+        for (String name : items(key)) {
+            if (names.indexOf(name) > 0 && config.node().isAboutToJoin()) {
+                throw new InvalidSettingsException(
+                        key + '=' + name + " names another listener than the first, " + names.getFirst()
+                                + ", at which Millrace's brokers connect to each other. Put " + name
+                                + " first in listeners, and give its addresses in join",
+                        key);
+            }
+        }
     }
 
     private boolean isOnlyController(String id) {

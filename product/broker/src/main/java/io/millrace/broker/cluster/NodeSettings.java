@@ -51,6 +51,10 @@ public record NodeSettings(
         return !join.isEmpty() || UpgradableMetadataLog.isCluster(metaDirectory);
     }
 
+    public boolean isAboutToJoin() {
+        return !join.isEmpty() && !UpgradableMetadataLog.isCluster(metaDirectory);
+    }
+
     /** The command that admits this broker to its cluster. A cluster that an older program runs at a lower level refuses it. */
     AdmitBroker admission(int id, Uuid directory, String address) {
         return new AdmitBroker(

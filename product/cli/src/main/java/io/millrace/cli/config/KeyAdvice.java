@@ -13,7 +13,7 @@ final class KeyAdvice {
     private static final List<Rule> INSTEAD = List.of(
             new Rule(
                     "zookeeper\\.connect|controller\\.quorum\\.(voters|bootstrap\\.servers)",
-                    "Write join=HOST:PORT,... with the client addresses of the brokers. For a single broker, remove it. Otherwise startup fails if the key suggests other brokers."),
+                    "Remove it. Brokers find each other with join=HOST:PORT,..., and a single broker needs nothing."),
             new Rule("zookeeper\\..*|password\\.encoder\\..*", "Millrace needs no ZooKeeper. Remove it."),
             new Rule(
                     "controller\\.listener\\.names",

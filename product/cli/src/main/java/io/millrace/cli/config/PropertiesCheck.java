@@ -7,6 +7,7 @@ import io.millrace.metadata.config.StaticConfig;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.server.BrokerConfig;
+import io.millrace.server.KafkaClusterKeys;
 import io.millrace.server.settings.InsecureListenerException;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -75,6 +76,20 @@ final class PropertiesCheck {
         } while (removeInvalid(remaining));
         if (isValid) {
             parse(remaining, Map.of());
+            checkCluster(remaining);
+        }
+    }
+
+    private void checkCluster(Map<String, String> file) {
+        try {
+            new KafkaClusterKeys(file).checkFile(BrokerConfig.of(file, Map.of(), Map.of("insecure", "true")));
+        } catch (InvalidSettingsException e) {
+            e.problems()
+                    .forEach(problem -> report(
+                            problem.keys(),
+                            Status.WORKS_DIFFERENTLY,
+                            "Startup fails, because " + problem.message() + '.',
+                            file));
         }
     }
 

@@ -48,10 +48,24 @@ class ConfigCheckCommandTest {
                 .contains(
                         "broker.id|works\n",
                         "port|no effect|Write listeners=PLAINTEXT://HOST:9192",
-                        "zookeeper.connect|no effect|Write join=",
+                        "zookeeper.connect|works differently|Startup fails, because",
+                        "join=HOST:PORT",
                         "log.dirs|works differently",
-                        "invalid: 0, works differently: 1, no effect: 3, works: 2")
+                        "invalid: 0, works differently: 2, no effect: 2, works: 2")
                 .doesNotContain("secret-licence");
+    }
+
+    @Test
+    void saysThatTheListenerForBrokersHasToComeFirst() throws IOException {
+        String file = """
+            join=127.0.0.1:1
+            listener.security.protocol.map=CONTROLLER:PLAINTEXT,EXTERNAL:PLAINTEXT,INTERNAL:PLAINTEXT
+            controller.listener.names=CONTROLLER
+            listeners=CONTROLLER://127.0.0.1:3,EXTERNAL://127.0.0.1:2,INTERNAL://127.0.0.1:1
+            inter.broker.listener.name=""";
+
+        assertThat(check(ExitCode.DONE, file + "INTERNAL")).contains("Startup fails", "Put INTERNAL first");
+        assertThat(check(ExitCode.DONE, file + "EXTERNAL")).doesNotContain("Startup fails");
     }
 
     @Test

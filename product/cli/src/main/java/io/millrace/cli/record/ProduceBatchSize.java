@@ -16,7 +16,7 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * Chooses the {@code batch.size} of {@code produce}. A batch should fit the topic's {@code max.message.bytes}, because the producer
+ * Chooses the {@code batch.size} of {@code produce} and {@code replay}. A batch should fit the topic's {@code max.message.bytes}, because the producer
  * otherwise has to split it and send it again.
  */
 final class ProduceBatchSize {
@@ -34,18 +34,22 @@ final class ProduceBatchSize {
         return choose(config, inputBytes, hasKeys, () -> topicLimit(client, topic));
     }
 
+    static int ofCopies(ClientOptions client, String topic) {
+        return Math.min(USUAL_BYTES, topicLimit(client, topic).orElse(USUAL_BYTES));
+    }
+
     /**
      * Records without keys fill one batch after the other, so each request has only one, and larger batches save requests. A small input
      * would then miss partitions. Records with keys need a buffer of the batch size for each partition, however few they are. The size of a
      * compressed batch is only estimated, and can be many times the batch size.
      *
-     * @param topicLimit costs a further connection. It is not asked for usual batches with acks=all
+     * @param topicLimit costs a further connection. It is not asked for a small input, or one of unknown size, with acks=all
      */
     static int choose(Map<String, Object> config, long inputBytes, boolean hasKeys, Supplier<OptionalInt> topicLimit) {
         boolean gainsFromLargeBatches = inputBytes > LARGE_FILE_BYTES
                 && !hasKeys
                 && "none".equals(config.get(ProducerConfig.COMPRESSION_TYPE_CONFIG));
-        if (!gainsFromLargeBatches
+        if (inputBytes <= USUAL_BYTES
                 && Set.of("all", "-1").contains(String.valueOf(config.get(ProducerConfig.ACKS_CONFIG)))) {
             return USUAL_BYTES;
         }

@@ -18,6 +18,7 @@ class ProduceBatchSizeTest {
         "all, none, false, 100000, 100000",
         "all, none, false, , 65536",
         "all, none, true, 1048588, 65536",
+        "all, gzip, true, 1500, 1500",
         "1, zstd, false, 1048588, 65536",
         "0, none, true, 20000, 20000"
     })

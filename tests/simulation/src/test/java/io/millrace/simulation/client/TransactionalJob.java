@@ -27,6 +27,7 @@ final class TransactionalJob {
     private final Runnable onCommit;
     private final List<Run> runs = new ArrayList<>();
     private boolean stopping;
+    private boolean replacesRuns = true;
 
     /**
      * @param host id of a host without a broker, for all runs
@@ -48,6 +49,12 @@ final class TransactionalJob {
         this.onCommit = onCommit;
     }
 
+    /** Lets each run go on until it fails. Otherwise, with slow commits through a bucket, a minute can pass without one. */
+    void startWithoutCrashes() {
+        replacesRuns = false;
+        start();
+    }
+
     void start() {
         if (stopping) {
             return;
@@ -60,7 +67,7 @@ final class TransactionalJob {
     }
 
     private void replace(Run run) {
-        if (!stopping && run.equals(runs.getLast())) {
+        if (replacesRuns && !stopping && run.equals(runs.getLast())) {
             if (cluster.timeline().oneIn(2)) {
                 run.trace("crashes");
                 run.stop(); // otherwise it continues until it is fenced

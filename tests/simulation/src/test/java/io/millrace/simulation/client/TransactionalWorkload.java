@@ -83,7 +83,7 @@ public final class TransactionalWorkload {
             hasCommitted.set(true);
             stop();
         }));
-        jobs.getLast().start();
+        jobs.getLast().startWithoutCrashes();
         return hasCommitted::get;
     }
 

@@ -278,7 +278,7 @@ final class PairSimulation {
             if (random.nextBoolean()) {
                 failOverAfterMoreRecords(primary, standby);
             }
-        } else {
+        } else if (ReadOnly.groupDeletion(primary.image(), group).isEmpty()) { // a switch may have begun meanwhile
             primary.disk.groups.remove(group);
         }
     }

@@ -184,13 +184,13 @@ final class PendingProduce extends PendingWrite {
 
         @Override
         protected void completed(Errors error, @Nullable String message, long baseOffset, long appendTimeMs) {
-            if (error == Errors.NONE) {
-                unknownProducers.appended(arrival);
+            boolean isGap = error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER;
+            if (error == Errors.NONE || (isGap && !arrival.followsUnwritten())) {
+                unknownProducers.settled(arrival);
             }
             // All clients retry after NOT_ENOUGH_REPLICAS. The errors about sequences are fatal for some. After a gap,
             // librdkafka takes a new epoch, in which it can write batches of other partitions a second time.
-            boolean needsRetry = error == Errors.UNKNOWN_PRODUCER_ID
-                    || (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER && arrival.followsUnwritten());
+            boolean needsRetry = error == Errors.UNKNOWN_PRODUCER_ID || (isGap && arrival.followsUnwritten());
             super.completed(needsRetry ? Errors.NOT_ENOUGH_REPLICAS : error, message, baseOffset, appendTimeMs);
         }
     }

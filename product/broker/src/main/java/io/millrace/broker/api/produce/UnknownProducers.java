@@ -66,8 +66,8 @@ final class UnknownProducers {
         return mayOvertake ? new Arrival(writer, sequence, nowNanos, true, last != null) : arrival;
     }
 
-    /** The log has the batch, and checks the sequences of its producer from now on. */
-    void appended(Arrival batch) {
+    /** The log has the batch, or has refused its sequence. So the log itself checks the later sequences of that producer. */
+    void settled(Arrival batch) {
         if (batch.writer().producerId() >= 0) {
             lastArrivals.remove(batch.writer());
         }

@@ -68,7 +68,7 @@ class UnknownProducersTest {
         var second = producers.arrived(PARTITION, batch(7, 51), now, 0);
         assertThat(second.mayOvertake()).isTrue();
 
-        producers.appended(second);
+        producers.settled(second);
 
         assertThat(producers.arrived(PARTITION, batch(7, 52), now, 0).mayOvertake())
                 .isFalse();
@@ -98,7 +98,7 @@ class UnknownProducersTest {
 
             assertThat(produce(broker, handler, 2, 3, 1, 2, 3))
                     .containsExactly(RETRY, RETRY, Errors.NONE, Errors.NONE, Errors.NONE);
-            assertThat(produce(broker, handler, 9, 9)).containsOnly(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+            assertThat(produce(broker, handler, 9, 9, 10)).containsOnly(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         }
     }
 

@@ -147,8 +147,8 @@ public final class ReplayCommand extends ResultCommand {
 
         var progress = new ProgressLine(err(), !show && Terminal.isStderrTerminal());
         try (var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
-                var producer = new KafkaProducer<byte[], byte[]>(
-                        ProduceCommand.producerConfig(client, "all", "none", ProduceBatchSize.ofCopies(client, target)));
+                var producer = new KafkaProducer<byte[], byte[]>(ProduceCommand.producerConfig(
+                        client, "all", "none", ProduceBatchSize.ofCopies(client, target)));
                 var consumer = new KafkaConsumer<byte[], byte[]>(config)) {
             if (consumer.partitionsFor(target).isEmpty()) {
                 throw CliException.topicNotFound(target);

@@ -71,7 +71,7 @@ record PartitionMetrics(MetadataLog metadata, Replicas replicas, int partitionsM
     private static void openForNextScrape(List<Partition> closed) {
         CompletableFuture<?> previous = CompletableFuture.completedFuture(null);
         for (Partition partition : closed) {
-            previous = previous.handleAsync((_, _) -> partition.log()).thenCompose(opening -> opening);
+            previous = previous.thenComposeAsync(_ -> partition.log()).exceptionally(_ -> null);
         }
     }
 

@@ -35,6 +35,7 @@ import io.millrace.replication.partition.PartitionEvent.TruncationRequested;
 import io.millrace.replication.partition.PartitionEvent.UrgentAppendRequested;
 import io.millrace.replication.partition.PartitionEvent.VerdictApplied;
 import io.millrace.replication.partition.PartitionRole.DelayedDeletion;
+import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogRepairs;
 import io.millrace.storage.LogSlice;
@@ -74,6 +75,9 @@ public final class Partition {
     private final PartitionTraffic traffic = new PartitionTraffic();
     private final PartitionShell shell;
     private volatile RepairState repairState = RepairState.REPAIRING;
+
+    /** The deletions whose missed markers this leader has failed to write, for example on a full disk. Empty otherwise. */
+    private volatile List<Deletion> withUnwrittenMarkers = List.of();
 
     private record DeleteRecords(long offset, CompletableFuture<Long> result) implements DelayedDeletion {
         @Override
@@ -139,6 +143,7 @@ public final class Partition {
         if (image.leader() != leaderAndEpoch().brokerId()
                 || deletions.stream()
                         .allMatch(deletion -> deletion.transactions().isEmpty())) {
+            withUnwrittenMarkers = List.of();
             change.run();
             return;
         }
@@ -147,8 +152,8 @@ public final class Partition {
         var _ = whenCompared()
                 .thenCompose(_ -> log())
                 .thenCompose(open -> open.producers()
-                        .thenAccept(producers -> TransactionMarkerAppend.missedBy(open, producers, deletions, nowMs())
-                                .forEach(marker -> shell.handle(new UrgentAppendRequested(marker)))))
+                        .thenAccept(producers -> writeMissed(
+                                TransactionMarkerAppend.missedBy(open, producers, deletions, nowMs()), deletions)))
                 .whenComplete((_, failure) -> {
                     if (failure != null && shell.status().role() instanceof PartitionRole.Elected) {
                         LOG.warn(
@@ -158,6 +163,20 @@ public final class Partition {
                     }
                     shell.handle(new AppendsResumed());
                 });
+    }
+
+    private void writeMissed(List<TransactionMarkerAppend> markers, List<Deletion> deletions) {
+        if (markers.isEmpty()) {
+            withUnwrittenMarkers = List.of();
+        }
+        for (TransactionMarkerAppend marker : markers) {
+            var _ = marker.outcome().thenAccept(error -> {
+                if (error != Errors.NONE) {
+                    withUnwrittenMarkers = deletions;
+                }
+            });
+            shell.handle(new UrgentAppendRequested(marker));
+        }
     }
 
     /** Ends the use of the partition: waiting and later requests fail with this error. */
@@ -355,7 +374,14 @@ public final class Partition {
 
     /** Appends batches, and reports the result to the append itself. Calls from one thread keep their order. */
     public void append(PartitionAppend append) {
-        shell.handle(new AppendRequested(append));
+        List<Deletion> deletions = withUnwrittenMarkers;
+        if (deletions.isEmpty() || append.origin() == Origin.REPLICATION) {
+            shell.handle(new AppendRequested(append));
+            return;
+        }
+        // The sender retries. It gets through after an attempt has found that no marker is missing.
+        endInterruptedTransactions(leaderAndEpoch().image(), deletions, () -> {});
+        append.reject(Errors.NOT_LEADER_OR_FOLLOWER, null);
     }
 
     /**

@@ -156,6 +156,7 @@ public final class Partition {
                                 TransactionMarkerAppend.missedBy(open, producers, deletions, nowMs()), deletions)))
                 .whenComplete((_, failure) -> {
                     if (failure != null && shell.status().role() instanceof PartitionRole.Elected) {
+                        withUnwrittenMarkers = deletions;
                         LOG.warn(
                                 "{}: cannot end the transactions that were open when the topic was deleted: {}",
                                 id,

@@ -78,24 +78,24 @@
     <snappy.version>1.1.10.13</snappy.version>
     <zstd.version>1.6.0-3</zstd.version>
     <ratis.version>3.3.0</ratis.version>
-    <aws.version>2.61.7</aws.version>
+    <aws.version>2.61.10</aws.version>
     <netty.version>4.2.22.Final</netty.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.23.1</jackson.version>
     <micrometer.version>1.18.1</micrometer.version>
-    <duckdb.version>2.0.0.1</duckdb.version>
+    <duckdb.version>2.0.1.0</duckdb.version>
     <!-- The jar with the native library. Without a classifier it has those of all platforms, and is the only one for macOS. -->
     <duckdb.classifier/>
     <iceberg.version>1.12.0</iceberg.version>
     <jose4j.version>0.9.7</jose4j.version>
     <nimbus.oidc.version>11.39.1</nimbus.oidc.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
     <!-- a commit: only files that have changed since then are formatted -->
     <format.since>NONE</format.since>
     <!-- The options of a test JVM, also in ./check. Tests end before the optimising compiler pays off. -->
@@ -382,6 +382,7 @@
         <artifactId>ratis-proto</artifactId>
         <version>${ratis.version}</version>
       </dependency>
+      <!-- The version that Ratis was compiled with: its generated classes belong to this shaded Protobuf. -->
       <dependency>
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-thirdparty-misc</artifactId>
@@ -410,17 +411,17 @@
       <dependency>
         <groupId>org.pcollections</groupId>
         <artifactId>pcollections</artifactId>
-        <version>4.0.2</version>
+        <version>5.0.0</version>
       </dependency>
       <dependency>
         <groupId>com.google.re2j</groupId>
         <artifactId>re2j</artifactId>
-        <version>1.8</version>
+        <version>1.9</version>
       </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.7.2-jre</version>
+        <version>33.8.0-jre</version>
         <exclusions>
           <exclusion>
             <groupId>com.google.guava</groupId>
@@ -487,7 +488,7 @@
       <dependency>
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>
-        <version>4.36.2</version>
+        <version>4.37.1</version>
       </dependency>
       <!-- Its generated classes need protobuf-java in at least the version that its pom names -->
       <dependency>
@@ -526,6 +527,7 @@
         <artifactId>proto-google-common-protos</artifactId>
         <version>2.85.0</version>
       </dependency>
+      <!-- Version 3 needs the trees of Jackson 3. Avro, Iceberg and Kafka Connect use Jackson 2, as Millrace does. -->
       <dependency>
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>
@@ -545,7 +547,7 @@
       <dependency>
         <groupId>de.siegmar</groupId>
         <artifactId>fastcsv</artifactId>
-        <version>4.4.0</version>
+        <version>4.4.1</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>
@@ -617,15 +619,15 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-clean-plugin</artifactId>
@@ -633,11 +635,11 @@
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <skip>${failsafe.skip}</skip>
             <argLine>${surefire.args}</argLine>
@@ -647,20 +649,6 @@
     </pluginManagement>
     <plugins>
       <plugin>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[25,)</version>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
@@ -669,7 +657,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <skip>${surefire.skip}</skip>
           <argLine>${surefire.args}</argLine>
@@ -678,8 +666,27 @@
       </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.8.0</version>
         <executions>
+          <execution>
+            <id>tool-versions</id>
+            <inherited>false</inherited>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>Millrace needs JDK 25 or newer. Run bin/maven, which finds it.</message>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10.0,)</version>
+                  <message>Millrace needs Maven 3.10 or newer. Run bin/maven, which downloads it.</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
           <execution>
             <id>no-kafka-server-code</id>
             <goals>
@@ -706,7 +713,7 @@
         <!-- bin/lint checks the format -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <ratchetFrom>${format.since}</ratchetFrom>
           <java>
@@ -793,7 +800,7 @@
         <plugins>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -820,11 +827,11 @@
           </plugin>
           <plugin>
             <artifactId>maven-install-plugin</artifactId>
-            <version>3.1.4</version>
+            <version>3.2.0</version>
           </plugin>
           <plugin>
             <artifactId>maven-deploy-plugin</artifactId>
-            <version>3.1.4</version>
+            <version>3.2.0</version>
             <executions>
               <execution>
                 <!-- the published modules need this pom -->

@@ -36,7 +36,7 @@
     <dependency>
       <groupId>com.google.cloud.tools</groupId>
       <artifactId>jib-maven-plugin</artifactId>
-      <version>3.5.2</version>
+      <version>3.5.4</version>
     </dependency>
     <dependency>
       <groupId>com.google.cloud.tools</groupId>
@@ -57,7 +57,7 @@
     <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
-      <version>2.5</version>
+      <version>2.7</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -106,7 +106,7 @@
                 <artifactItem>
                   <groupId>org.apache.kafka</groupId>
                   <artifactId>kafka-clients</artifactId>
-                  <version>4.3.1</version>
+                  <version>4.3.2</version>
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/connect-jars</outputDirectory>
@@ -116,7 +116,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
-        <version>3.7.1</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>program</id>
@@ -163,7 +163,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>license-maven-plugin</artifactId>
-            <version>2.7.1</version>
+            <version>2.11.1</version>
             <configuration>
               <outputDirectory>${project.build.directory}</outputDirectory>
               <includedScopes>compile,runtime,provided</includedScopes>

@@ -14,8 +14,6 @@
   <description>The worker that runs connectors and submitted queries, on Kafka Connect.</description>
 
   <properties>
-    <!-- It runs on the newer runtime like any older plug-in: see older-kafka-clients in the distribution. -->
-    <mirror.version>4.3.1</mirror.version>
     <!-- the versions that connect-runtime uses -->
     <maven.artifact.version>3.9.16</maven.artifact.version>
     <jersey.version>3.1.10</jersey.version>
@@ -84,7 +82,7 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-mirror</artifactId>
-      <version>${mirror.version}</version>
+      <version>${kafka.version}</version>
       <scope>runtime</scope>
       <exclusions>
         <exclusion>

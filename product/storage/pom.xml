@@ -13,10 +13,6 @@
   <name>Millrace storage</name>
   <description>The log of one partition: segments, indexes, recovery, retention, producer state.</description>
 
-  <properties>
-    <kafka-tools.version>4.3.1</kafka-tools.version>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
@@ -39,6 +35,18 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-tools</artifactId>
+      <version>${kafka.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>connect-runtime</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
@@ -57,129 +65,6 @@
             </goals>
             <configuration>
               <skip>false</skip>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- Kafka's tools lag a release behind its libraries and do not run with the newer ones: a directory and a process of their own. -->
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>kafka-tools</id>
-            <phase>generate-test-resources</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/kafka-tools</outputDirectory>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-tools</artifactId>
-                  <version>${kafka-tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-clients</artifactId>
-                  <version>${kafka-tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-storage</artifactId>
-                  <version>${kafka-tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-storage-api</artifactId>
-                  <version>${kafka-tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-server-common</artifactId>
-                  <version>${kafka-tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-group-coordinator</artifactId>
-                  <version>${kafka-tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-group-coordinator-api</artifactId>
-                  <version>${kafka-tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-transaction-coordinator</artifactId>
-                  <version>${kafka-tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-share-coordinator</artifactId>
-                  <version>${kafka-tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-coordinator-common</artifactId>
-                  <version>${kafka-tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-metadata</artifactId>
-                  <version>${kafka-tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-raft</artifactId>
-                  <version>${kafka-tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-tools-api</artifactId>
-                  <version>${kafka-tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>net.sf.jopt-simple</groupId>
-                  <artifactId>jopt-simple</artifactId>
-                  <version>5.0.4</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.slf4j</groupId>
-                  <artifactId>slf4j-api</artifactId>
-                  <version>${slf4j.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.fasterxml.jackson.core</groupId>
-                  <artifactId>jackson-databind</artifactId>
-                  <version>2.21.2</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.fasterxml.jackson.core</groupId>
-                  <artifactId>jackson-core</artifactId>
-                  <version>2.21.2</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.fasterxml.jackson.core</groupId>
-                  <artifactId>jackson-annotations</artifactId>
-                  <version>2.21</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.yammer.metrics</groupId>
-                  <artifactId>metrics-core</artifactId>
-                  <version>2.2.0</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.pcollections</groupId>
-                  <artifactId>pcollections</artifactId>
-                  <version>4.0.2</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>at.yawk.lz4</groupId>
-                  <artifactId>lz4-java</artifactId>
-                  <version>1.10.2</version>
-                </artifactItem>
-              </artifactItems>
             </configuration>
           </execution>
         </executions>

@@ -20,7 +20,7 @@ has_postgres() { command -v initdb >/dev/null || compgen -G '/usr/lib/postgresql
 
 has_node() {
   command -v node >/dev/null && command -v npm >/dev/null &&
-    node -e 'const [a, b] = process.versions.node.split("."); process.exit(a > 22 || (a == 22 && b >= 22) ? 0 : 1)'
+    node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)'
 }
 
 has_s3_servers() { command -v minio >/dev/null && command -v weed >/dev/null; }
@@ -109,8 +109,8 @@ install_tools() {
     unpack_syslog_ng "$tools/senders" >"$1/senders.log" 2>&1 </dev/null
   fi
   command -v micromamba >/dev/null || return 0
-  if ! has_node && may_install 'Node 22 from conda-forge, in target/tools'; then
-    micromamba create -y -q -p "$tools/node" -c conda-forge 'nodejs>=22.22,<23' >"$1/node.log" 2>&1 </dev/null
+  if ! has_node && may_install 'Node 26 from conda-forge, in target/tools'; then
+    micromamba create -y -q -p "$tools/node" -c conda-forge 'nodejs>=26,<27' >"$1/node.log" 2>&1 </dev/null
   fi
   if can_test_packages && ! command -v helm >/dev/null && may_install 'Helm from conda-forge, in target/tools'; then
     micromamba create -y -q -p "$tools/helm" -c conda-forge kubernetes-helm >"$1/helm.log" 2>&1 </dev/null
@@ -137,7 +137,7 @@ install_tools() {
 # Prints a line for each kind of test that cannot run here. Takes the suite.
 tests_without_tools() {
   missing_packages "$1" | sed 's/.*/tests with &. Install it: apt install &/'
-  has_node || echo 'tests with Node. Install Node 22.22 or newer, with npm'
+  has_node || echo 'tests with Node. Install Node 26 or newer, with npm'
   has_syslog_ng || echo 'tests with syslog-ng. They need apt-get'
   has_s3_servers || echo 'tests with S3 servers. Install MinIO (minio) and SeaweedFS (weed)'
   has_schema_tools || echo 'tests with clients of the schema registry, and the linters of scripts. Install micromamba'

@@ -13,7 +13,7 @@
     <dependency>
       <groupId>org.pitest</groupId>
       <artifactId>pitest-command-line</artifactId>
-      <version>1.30.2</version>
+      <version>1.31.0</version>
     </dependency>
     <dependency>
       <groupId>org.pitest</groupId>
@@ -25,7 +25,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
       </plugin>
     </plugins>
   </build>

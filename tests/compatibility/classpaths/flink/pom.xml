@@ -10,7 +10,7 @@
   <packaging>pom</packaging>
   <name>Millrace class path of flink</name>
   <properties>
-    <flink.version>2.2.0</flink.version>
+    <flink.version>2.2.1</flink.version>
   </properties>
   <dependencies>
     <dependency>
@@ -61,7 +61,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <skip>true</skip>
           </configuration>
@@ -71,7 +71,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <id>classpath-file</id>

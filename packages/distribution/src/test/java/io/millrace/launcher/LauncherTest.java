@@ -1,5 +1,6 @@
 package io.millrace.launcher;
 
+import java.nio.file.StandardOpenOption;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.launcher.Sandbox.Finished;
@@ -80,12 +81,25 @@ class LauncherTest extends LauncherFixture {
     @Test
     void buildsWithTheMavenWrapperIfMavenIsMissing(@TempDir Path bare) throws Exception {
         var withoutMaven = new Sandbox(bare.toRealPath());
-        withoutMaven.withMavenAt(withoutMaven.clone.resolve("mvnw"));
+        withoutMaven.withMavenAt(withoutMaven.clone.resolve("mvnw"), "3.10.3");
 
         Finished finished = withoutMaven.run(withoutMaven.clone.resolve("millrace"), "start");
 
         assertThat(finished.exitCode()).as(finished.err()).isZero();
         assertThat(withoutMaven.callCount("mvn")).isEqualTo(1);
+    }
+
+    @Test
+    void buildsWithTheMavenWrapperIfMavenIsTooOld(@TempDir Path bare) throws Exception {
+        var old = new Sandbox(bare.toRealPath()).withMaven("3.9.16");
+        Path wrapper = old.clone.resolve("mvnw");
+        old.withMavenAt(wrapper, "3.10.3");
+        Files.writeString(wrapper, "touch wrapper.called\n", StandardOpenOption.APPEND);
+
+        Finished finished = old.run(old.clone.resolve("millrace"), "start");
+
+        assertThat(finished.exitCode()).as(finished.err()).isZero();
+        assertThat(old.clone.resolve("wrapper.called")).exists();
     }
 
     @Test

@@ -63,12 +63,20 @@ final class Sandbox {
     }
 
     Sandbox withMaven() {
-        return withMavenAt(path.resolve("mvn"));
+        return withMaven("3.10.3");
+    }
+
+    Sandbox withMaven(String version) {
+        return withMavenAt(path.resolve("mvn"), version);
     }
 
     /** Adds a Maven that creates jars, or fails if the file {@code broken} exists. */
-    Sandbox withMavenAt(Path program) {
+    Sandbox withMavenAt(Path program, String version) {
         script(program, """
+            if [ "$1" = --version ]; then
+              echo %2$s
+              exit
+            fi
             echo "$@" >> %1$s/mvn.calls
             if [ -e %1$s/broken ]; then
               echo '[ERROR] Broker.java:[1,7] not a statement'
@@ -76,7 +84,7 @@ final class Sandbox {
             fi
             mkdir -p packages/distribution/target/millrace/lib
             touch packages/distribution/target/millrace/lib/a.jar packages/distribution/target/millrace/lib/b.jar
-            """.formatted(root));
+            """.formatted(root, version));
         return this;
     }
 

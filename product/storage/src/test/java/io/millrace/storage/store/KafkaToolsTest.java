@@ -185,7 +185,7 @@ class KafkaToolsTest {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
-                "target/kafka-tools/*",
+                System.getProperty("java.class.path"),
                 "org.apache.kafka.tools.DumpLogSegments"));
         command.addAll(List.of(arguments));
         Process tool = new ProcessBuilder(command).redirectErrorStream(true).start();

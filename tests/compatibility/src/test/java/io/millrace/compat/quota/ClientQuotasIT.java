@@ -221,7 +221,7 @@ final class ClientQuotasIT {
                 loginFile().toString()));
         command.addAll(entity);
         command.addAll(List.of(options));
-        return KafkaTool.command("kafka.admin.ConfigCommand", command)
+        return KafkaTool.command("org.apache.kafka.tools.ConfigCommand", command)
                 .run()
                 .assertSucceeded()
                 .out();

@@ -184,7 +184,7 @@ final class KeyStoreChangeIT {
             replace(trust, trustStore("more.pem", first, renewed, other));
 
             KafkaTool.command(
-                            "kafka.admin.ConfigCommand",
+                            "org.apache.kafka.tools.ConfigCommand",
                             "--bootstrap-server=" + broker.bootstrap(),
                             "--command-config=" + client,
                             "--entity-type=brokers",

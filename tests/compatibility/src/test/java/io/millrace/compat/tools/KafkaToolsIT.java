@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class KafkaToolsIT {
     private static final String TOPICS = "org.apache.kafka.tools.TopicCommand";
     private static final String ACLS = "org.apache.kafka.tools.AclCommand";
-    private static final String CONFIGS = "kafka.admin.ConfigCommand";
+    private static final String CONFIGS = "org.apache.kafka.tools.ConfigCommand";
     private static final String GROUPS = "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand";
     private static final String SHARE_GROUPS = "org.apache.kafka.tools.consumer.group.ShareGroupCommand";
     private static final String CLIENT_METRICS = "org.apache.kafka.tools.ClientMetricsCommand";

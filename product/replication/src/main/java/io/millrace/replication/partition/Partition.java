@@ -27,6 +27,7 @@ import io.millrace.replication.partition.PartitionEvent.LeaderCommitted;
 import io.millrace.replication.partition.PartitionEvent.LeaderHighWatermark;
 import io.millrace.replication.partition.PartitionEvent.LogStartAdvanced;
 import io.millrace.replication.partition.PartitionEvent.LogStartAdvancing;
+import io.millrace.replication.partition.PartitionEvent.MissedMarkersAttempted;
 import io.millrace.replication.partition.PartitionEvent.RecordsDeleted;
 import io.millrace.replication.partition.PartitionEvent.StopRequested;
 import io.millrace.replication.partition.PartitionEvent.TimeoutsChecked;
@@ -35,7 +36,6 @@ import io.millrace.replication.partition.PartitionEvent.TruncationRequested;
 import io.millrace.replication.partition.PartitionEvent.UrgentAppendRequested;
 import io.millrace.replication.partition.PartitionEvent.VerdictApplied;
 import io.millrace.replication.partition.PartitionRole.DelayedDeletion;
-import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogRepairs;
 import io.millrace.storage.LogSlice;
@@ -76,7 +76,7 @@ public final class Partition {
     private final PartitionShell shell;
     private volatile RepairState repairState = RepairState.REPAIRING;
 
-    /** The deletions whose missed markers this leader has failed to write, for example on a full disk. Empty otherwise. */
+    /** The deletions whose missed markers this leader has failed to write, for example on a full disk. The next append tries again. */
     private volatile List<Deletion> withUnwrittenMarkers = List.of();
 
     private record DeleteRecords(long offset, CompletableFuture<Long> result) implements DelayedDeletion {
@@ -143,7 +143,6 @@ public final class Partition {
         if (image.leader() != leaderAndEpoch().brokerId()
                 || deletions.stream()
                         .allMatch(deletion -> deletion.transactions().isEmpty())) {
-            withUnwrittenMarkers = List.of();
             change.run();
             return;
         }
@@ -152,32 +151,32 @@ public final class Partition {
         var _ = whenCompared()
                 .thenCompose(_ -> log())
                 .thenCompose(open -> open.producers()
-                        .thenAccept(producers -> writeMissed(
-                                TransactionMarkerAppend.missedBy(open, producers, deletions, nowMs()), deletions)))
-                .whenComplete((_, failure) -> {
+                        .thenCompose(producers ->
+                                writeMissed(TransactionMarkerAppend.missedBy(open, producers, deletions, nowMs()))))
+                .whenComplete((allWritten, failure) -> {
                     if (failure != null && shell.status().role() instanceof PartitionRole.Elected) {
-                        withUnwrittenMarkers = deletions;
                         LOG.warn(
                                 "{}: cannot end the transactions that were open when the topic was deleted: {}",
                                 id,
                                 failure.toString());
                     }
+                    boolean areWritten = failure == null && allWritten;
+                    if (!areWritten) {
+                        withUnwrittenMarkers = deletions;
+                    }
+                    shell.handle(new MissedMarkersAttempted(areWritten));
                     shell.handle(new AppendsResumed());
                 });
     }
 
-    private void writeMissed(List<TransactionMarkerAppend> markers, List<Deletion> deletions) {
-        if (markers.isEmpty()) {
-            withUnwrittenMarkers = List.of();
-        }
+    /** Completes when the log has answered for each marker: with true if it has them all. */
+    private CompletableFuture<Boolean> writeMissed(List<TransactionMarkerAppend> markers) {
+        CompletableFuture<Boolean> allWritten = CompletableFuture.completedFuture(true);
         for (TransactionMarkerAppend marker : markers) {
-            var _ = marker.outcome().thenAccept(error -> {
-                if (error != Errors.NONE) {
-                    withUnwrittenMarkers = deletions;
-                }
-            });
+            allWritten = allWritten.thenCombine(marker.outcome(), (others, error) -> others && error == Errors.NONE);
             shell.handle(new UrgentAppendRequested(marker));
         }
+        return allWritten;
     }
 
     /** Ends the use of the partition: waiting and later requests fail with this error. */
@@ -376,13 +375,11 @@ public final class Partition {
     /** Appends batches, and reports the result to the append itself. Calls from one thread keep their order. */
     public void append(PartitionAppend append) {
         List<Deletion> deletions = withUnwrittenMarkers;
-        if (deletions.isEmpty() || append.origin() == Origin.REPLICATION) {
-            shell.handle(new AppendRequested(append));
-            return;
+        if (!deletions.isEmpty()) {
+            withUnwrittenMarkers = List.of();
+            endInterruptedTransactions(leaderAndEpoch().image(), deletions, () -> {});
         }
-        // The sender retries. It gets through after an attempt has found that no marker is missing.
-        endInterruptedTransactions(leaderAndEpoch().image(), deletions, () -> {});
-        append.reject(Errors.NOT_LEADER_OR_FOLLOWER, null);
+        shell.handle(new AppendRequested(append));
     }
 
     /**

@@ -38,6 +38,9 @@ sealed interface PartitionEvent {
     /** An append that does not wait during a pause. The log is open. */
     record UrgentAppendRequested(PartitionAppend append) implements PartitionEvent {}
 
+    /** An attempt to write the transaction markers that a restored topic has missed is over. Comes before its pause ends. */
+    record MissedMarkersAttempted(boolean areWritten) implements PartitionEvent {}
+
     record AppendsResumed() implements PartitionEvent {}
 
     /** Answers {@link PartitionEffect.ConfirmQueueWritten}. */

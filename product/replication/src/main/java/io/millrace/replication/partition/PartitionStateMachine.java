@@ -50,6 +50,7 @@ import io.millrace.replication.partition.PartitionEvent.LogOpened;
 import io.millrace.replication.partition.PartitionEvent.LogStartAdvanced;
 import io.millrace.replication.partition.PartitionEvent.LogStartAdvancing;
 import io.millrace.replication.partition.PartitionEvent.LogTruncated;
+import io.millrace.replication.partition.PartitionEvent.MissedMarkersAttempted;
 import io.millrace.replication.partition.PartitionEvent.QueueWritten;
 import io.millrace.replication.partition.PartitionEvent.RecordsDeleted;
 import io.millrace.replication.partition.PartitionEvent.StopRequested;
@@ -110,6 +111,9 @@ final class PartitionStateMachine {
     /** Whether this follower has lost contact with the leader of the present epoch. */
     private boolean hasLostLeader;
 
+    /** Whether this leader has failed to write missed markers. It refuses appends, because a later marker would end the old transaction. */
+    private boolean lacksMarkers;
+
     /** The log start offset when the running truncation began. No record before it can be lost. */
     private long startBeforeTruncation;
 
@@ -150,6 +154,7 @@ final class PartitionStateMachine {
             case StopRequested(Errors error) -> stop(error);
             case AppendsPaused _ -> pauseAppends();
             case UrgentAppendRequested(PartitionAppend append) -> writeOrReject(append);
+            case MissedMarkersAttempted(boolean areWritten) -> lacksMarkers = !areWritten && role instanceof Elected;
             case AppendsResumed _ -> resumeAppends();
             case QueueWritten _ -> queueWritten();
             case LogOpened(LogView opened) -> opened(opened);
@@ -277,6 +282,7 @@ final class PartitionStateMachine {
         boolean sameEpoch = next.leaderEpoch() == leaderAndEpoch.leaderEpoch();
         leaderAndEpoch = next;
         hasLostLeader &= sameEpoch;
+        lacksMarkers &= next.isLeader();
         if (role instanceof Stopped) {
             become(role);
         } else if (next.isLeader()) {
@@ -380,7 +386,7 @@ final class PartitionStateMachine {
 
     private void append(PartitionAppend append) {
         if (log != null && !appends.isBlocked()) {
-            writeOrReject(append);
+            writeUnlessMarkersLack(append);
             return;
         }
         Errors error = appendError(append);
@@ -391,6 +397,14 @@ final class PartitionStateMachine {
         appends.queue(append);
         if (log == null) {
             effects.add(new OpenLog());
+        }
+    }
+
+    private void writeUnlessMarkersLack(PartitionAppend append) {
+        if (lacksMarkers) {
+            effects.add(new Reject(append, Errors.NOT_LEADER_OR_FOLLOWER));
+        } else {
+            writeOrReject(append);
         }
     }
 
@@ -455,7 +469,7 @@ final class PartitionStateMachine {
     private void releaseQueued() {
         List<PartitionAppend> released = log == null ? List.of() : appends.release();
         if (!released.isEmpty()) {
-            released.forEach(this::writeOrReject);
+            released.forEach(this::writeUnlessMarkersLack);
             effects.add(new ConfirmQueueWritten());
         }
     }

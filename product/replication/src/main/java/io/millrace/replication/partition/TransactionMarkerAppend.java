@@ -24,12 +24,17 @@ final class TransactionMarkerAppend extends PartitionAppend {
     private final CompletableFuture<Errors> outcome = new CompletableFuture<>();
 
     TransactionMarkerAppend(ByteBuffer batch, TransactionVerificationState terms) {
-        super(batch, Origin.COORDINATOR, ACKS_ALL);
+        this(batch, terms, ACKS_ALL);
+    }
+
+    private TransactionMarkerAppend(ByteBuffer batch, TransactionVerificationState terms, short acks) {
+        super(batch, Origin.COORDINATOR, acks);
         this.terms = terms;
     }
 
     /**
-     * Returns the markers that the log of a restored topic has missed: its transactions ended while the topic was deleted.
+     * Returns the markers that the log of a restored topic has missed: its transactions ended while the topic was deleted. Each
+     * completes when it is written, because other appends only have to come after it. The next leader writes one that was lost.
      *
      * @param deletions of the topic, the oldest first
      */
@@ -63,7 +68,7 @@ final class TransactionMarkerAppend extends PartitionAppend {
                 Math.max(outcome.coordinatorEpoch(), producer.coordinatorEpoch()));
         short epoch = (short) Math.max(outcome.producerEpoch(), producer.epoch());
         return new TransactionMarkerAppend(
-                marker.batch(nowMs, producer.producerId(), epoch), TransactionVerificationState.NONE);
+                marker.batch(nowMs, producer.producerId(), epoch), TransactionVerificationState.NONE, ACKS_NONE);
     }
 
     CompletableFuture<Errors> outcome() {

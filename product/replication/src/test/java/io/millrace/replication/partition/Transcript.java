@@ -51,6 +51,7 @@ import io.millrace.replication.partition.PartitionEvent.LogOpened;
 import io.millrace.replication.partition.PartitionEvent.LogStartAdvanced;
 import io.millrace.replication.partition.PartitionEvent.LogStartAdvancing;
 import io.millrace.replication.partition.PartitionEvent.LogTruncated;
+import io.millrace.replication.partition.PartitionEvent.MissedMarkersAttempted;
 import io.millrace.replication.partition.PartitionEvent.QueueWritten;
 import io.millrace.replication.partition.PartitionEvent.RecordsDeleted;
 import io.millrace.replication.partition.PartitionEvent.StopRequested;
@@ -214,6 +215,8 @@ final class Transcript {
             case "urgent" -> step(new UrgentAppendRequested(produced(line)));
             case "replicate" -> step(new AppendRequested(replicated(line)));
             case "pause" -> step(new AppendsPaused());
+            case "markers-written" -> step(new MissedMarkersAttempted(true));
+            case "markers-failed" -> step(new MissedMarkersAttempted(false));
             case "resume" -> step(new AppendsResumed());
             case "write" -> write();
             case "flush" -> step(new LogDurable(log.end()));

@@ -121,6 +121,7 @@ class SimulationTest {
                 16_689, // a restore point reads a batch whose magic has changed
                 612_890, // a zeroed sector at the start of a log ends behind the base offset of a batch
                 632_507, // the checker's first read of newly committed records fails at damage before them
+                610_804, // a replaced coordinator answers heartbeats for longer than the session timeout
                 611_477, // the leader of a restored topic has a full disk when it writes a missed marker
                 701_853, // a restored topic gets its offsets back while a transaction commits a later one
                 806_518, // the first segment of a log is lost before its first checkpoint

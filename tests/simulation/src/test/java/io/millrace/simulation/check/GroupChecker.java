@@ -47,7 +47,7 @@ public final class GroupChecker {
         }
     }
 
-    /** A member got the response to a heartbeat that it had sent at this time. */
+    /** A member got the response to a heartbeat that it had sent to the present coordinator at this time. */
     public void onHeartbeat(String member, long sentNanos) {
         lastHeartbeatNanos.put(member, sentNanos);
     }

@@ -1,5 +1,7 @@
 package io.millrace.simulation.client;
 
+import static io.millrace.broker.groups.CoordinatorLookup.coordinator;
+
 import io.millrace.simulation.check.GroupChecker;
 import io.millrace.simulation.cluster.WorkloadTopics;
 import io.millrace.simulation.runtime.Timeline;
@@ -97,10 +99,16 @@ final class ConsumerGroupClient {
             request.setRebalanceTimeoutMs(REBALANCE_TIMEOUT_MS).setSubscribedTopicNames(List.of(client.topic()));
         }
         long sentNanos = client.process().timeline().nowNanos();
+        // As in Kafka, a coordinator answers until it learns that it was replaced.
+        // Those answers extend no session at the new coordinator.
+        boolean extendsSession =
+                coordinator.broker() == coordinator(client.cluster().quorum().latest(), group);
         send(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, request, ConsumerGroupHeartbeatResponseData.class, response -> {
             isReported = response != null && response.errorCode() == Errors.NONE.code();
             if (isReported) {
-                checker.onHeartbeat(id, sentNanos);
+                if (extendsSession) {
+                    checker.onHeartbeat(id, sentNanos);
+                }
                 onHeartbeat(response);
             } else {
                 onError(response == null ? Errors.NETWORK_EXCEPTION : Errors.forCode(response.errorCode()));

@@ -64,7 +64,7 @@ export function messages(page) {
     restored('Records', 'limit', { type: 'number', min: 1, max: 500, placeholder: 50 }),
     decoder('Key as', 'keyDecoder'), decoder('Value as', 'valueDecoder'), field('Columns', columns, 'grow'), field('Add column', fields, 'fields')),
   note('A filter is written in CEL, and can use key, value, keyText, valueText, headers, time, now, partition and offset.'));
-  const toggle = button('Options', () => showOptions(options.hidden), 'toggle');
+  const toggle = button('Options', () => showOptions(Boolean(options.hidden)), 'toggle');
   const form = h('form', { class: 'card search', 'aria-label': 'Search of records' },
     h('div', { class: 'row' }, field('Topic', topic, 'grow'), field('Start at', from),
       field('Search', h('input', { name: 'text', type: 'search', placeholder: 'Text anywhere', value: page.query.get('text') }), 'grow'),

@@ -52,6 +52,9 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
             context.getLogger("org.apache.ratis").setLevel(Level.ERROR);
             // Avro warns about each misplaced logical type in the schemas of clients.
             context.getLogger("org.apache.avro").setLevel(Level.ERROR);
+            // Kafka's admin client logs a stack trace for a topic that was just deleted. Its caller gets the error too.
+            context.getLogger("org.apache.kafka.clients.admin.internals.PartitionLeaderStrategy")
+                    .setLevel(Level.OFF);
         }
         root.addAppender(stderrAppender(context));
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;

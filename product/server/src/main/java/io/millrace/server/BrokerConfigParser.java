@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * admin.password           the password of the first user
  * admin.password.file      a file with the password of admin, which follows its changes
  * insecure                 true allows listeners without TLS and authentication that other machines can reach
+ * metrics.insecure         true allows that for the metrics alone
  * </pre>
  */
 final class BrokerConfigParser {
@@ -56,9 +57,19 @@ final class BrokerConfigParser {
     private static final String ADMIN_PASSWORD = "admin.password";
     static final String ADMIN_PASSWORD_FILE = "admin.password.file";
     private static final String INSECURE = "insecure";
+    private static final String METRICS_INSECURE = "metrics.insecure";
     private static final String OFF = "off";
     private static final List<String> START_KEYS = List.of(
-            DATA_DIR, LISTEN, CLUSTER_ID, JOIN, JOIN_KEY, JOIN_KEY_FILE, ADMIN_PASSWORD, ADMIN_PASSWORD_FILE, INSECURE);
+            DATA_DIR,
+            LISTEN,
+            CLUSTER_ID,
+            JOIN,
+            JOIN_KEY,
+            JOIN_KEY_FILE,
+            ADMIN_PASSWORD,
+            ADMIN_PASSWORD_FILE,
+            INSECURE,
+            METRICS_INSECURE);
 
     private BrokerConfigParser() {}
 
@@ -130,7 +141,8 @@ final class BrokerConfigParser {
     }
 
     private static BrokerConfig parse(Map<String, String> merged) {
-        boolean insecure = insecure(merged.remove(INSECURE));
+        boolean insecure = removeSwitch(merged, INSECURE);
+        boolean opensMetrics = removeSwitch(merged, METRICS_INSECURE) || insecure;
         Optional<Uuid> newClusterId =
                 Optional.ofNullable(merged.remove(CLUSTER_ID)).map(BrokerConfigParser::clusterId);
         List<ListenerConfig> join = ListenerConfigParser.join(merged.remove(JOIN));
@@ -166,7 +178,11 @@ final class BrokerConfigParser {
                 adminPasswordFile,
                 values.find(BrokerConfigs.METRICS_LISTEN)
                         .map(String.class::cast)
-                        .map(text -> ListenerConfigParser.http(BrokerConfigs.METRICS_LISTEN, text, insecure)),
+                        .map(text -> ListenerConfigParser.http(
+                                BrokerConfigs.METRICS_LISTEN,
+                                text,
+                                opensMetrics,
+                                "Listen on 127.0.0.1, open only this port with " + METRICS_INSECURE + "=true,")),
                 httpPort(BrokerConfigs.CONSOLE_LISTEN, values, isExposable),
                 httpPort(BrokerConfigs.SCHEMA_REGISTRY_LISTEN, values, isExposable),
                 httpPort(BrokerConfigs.HTTP_LISTEN, values, isExposable),
@@ -183,7 +199,7 @@ final class BrokerConfigParser {
         return values.find(key)
                 .map(text -> text.toString().trim())
                 .filter(text -> !text.equals(OFF))
-                .map(text -> ListenerConfigParser.http(key, text, isExposable));
+                .map(text -> ListenerConfigParser.http(key, text, isExposable, "Listen on 127.0.0.1,"));
     }
 
     /** The console and the schema registry have the security of the first listener. */
@@ -224,12 +240,13 @@ final class BrokerConfigParser {
         return Uuid.fromString(text.trim());
     }
 
-    private static boolean insecure(@Nullable String text) {
+    private static boolean removeSwitch(Map<String, String> settings, String key) {
+        String text = settings.remove(key);
         if (text == null || text.trim().equals("false")) {
             return false;
         }
         if (!text.trim().equals("true")) {
-            throw invalid(INSECURE, text, "must be true or false");
+            throw invalid(key, text, "must be true or false");
         }
         return true;
     }

@@ -132,13 +132,16 @@ final class ListenerConfigParser {
         return advertised;
     }
 
-    /** @param text PORT, which listens on the loopback address, or HOST:PORT */
-    static ListenerConfig http(String key, String text, boolean insecure) {
+    /**
+     * @param text PORT, which listens on the loopback address, or HOST:PORT
+     * @param advice what to do instead of --insecure if the address is refused
+     */
+    static ListenerConfig http(String key, String text, boolean insecure, String advice) {
         String address = text.trim();
         String withHost = address.matches("\\d+") ? LOOPBACK + address : address;
         ListenerConfig listener = ListenerConfig.parse(key, "HTTP://" + withHost);
         if (!insecure) {
-            requireLoopback(key, listener, "Listen on 127.0.0.1,");
+            requireLoopback(key, listener, advice);
         }
         return listener;
     }

@@ -46,6 +46,19 @@ class BrokerConfigTest {
     }
 
     @Test
+    void opensOnlyTheMetricsWithMetricsInsecure() {
+        assertThatThrownBy(() -> parse(Map.of("metrics.listen", "0.0.0.0:9464")))
+                .hasMessageContaining("metrics.insecure=true");
+        assertThat(parse(Map.of("metrics.listen", "0.0.0.0:9464", "metrics.insecure", "true"))
+                        .metrics())
+                .contains(new ListenerConfig("HTTP", "0.0.0.0", 9464));
+        for (String key : List.of("listen", "console.listen", "http.listen", "schema.registry.listen")) {
+            assertThatThrownBy(() -> parse(Map.of(key, "0.0.0.0:9000", "metrics.insecure", "true")))
+                    .hasMessageContaining("other machines could connect without TLS");
+        }
+    }
+
+    @Test
     void servesConsoleToOtherMachinesOnlyWithTlsAndAuthentication() {
         assertThat(parse(Map.of()).console()).contains(new ListenerConfig("HTTP", "127.0.0.1", 9080));
         assertThat(parse(Map.of("console.listen", "off")).console()).isEmpty();

@@ -147,7 +147,8 @@ record ProductionChecks(Diagnosis diagnosis, Admin admin, MetadataResponseData c
                 config -> value(config, "metrics.listen").isEmpty()
                         && value(config, "metrics.otlp.endpoint").isEmpty(),
                 "Brokers that publish no metrics",
-                "Restart them with --set metrics.listen=HOST:PORT, and load the alert rules.");
+                "Restart them with --set metrics.listen=9464, and load the alert rules. For a Prometheus on another machine, set"
+                        + " metrics.listen=HOST:9464 and metrics.insecure=true.");
         String quota = "remote.log.manager.copy.max.bytes.per.second";
         warnOfBrokers(
                 brokers,

@@ -62,6 +62,9 @@ final class PendingProduce extends PendingWrite {
         long nowMs = partition.nowMsFor(batch);
         RejectedBatch rejected = RecordBatchValidation.check(batch, settings, context.apiVersion(), nowMs, firstPass);
         if (rejected != null) {
+            if (rejected.error() == Errors.MESSAGE_TOO_LARGE) {
+                unknownProducers.arrivedTooLarge(partition.id(), batch, context.startedNanos());
+            }
             reject(partition, result, rejected);
             return;
         }

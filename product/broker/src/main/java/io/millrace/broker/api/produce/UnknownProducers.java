@@ -27,7 +27,7 @@ final class UnknownProducers {
     private final long entriesMax;
 
     /** Has the writers whose last batch is in progress or was refused. */
-    private final Map<Writer, Arrival> lastArrivals = new ConcurrentHashMap<>();
+    private final Map<Writer, LastBatch> lastArrivals = new ConcurrentHashMap<>();
 
     private volatile long sweptNanos;
 
@@ -35,9 +35,11 @@ final class UnknownProducers {
 
     /**
      * @param mayOvertake whether an earlier batch of the writer may still be missing
-     * @param followsUnwritten whether this broker has itself received such a batch
+     * @param followsUnwritten whether this broker has itself received such a batch, which its producer will send again
      */
     record Arrival(Writer writer, int sequence, long nanos, boolean mayOvertake, boolean followsUnwritten) {}
+
+    private record LastBatch(int sequence, long nanos, boolean isTooLarge) {}
 
     UnknownProducers(long heapBytesMax) {
         this.entriesMax = heapBytesMax / ENTRY_BYTES;
@@ -49,6 +51,19 @@ final class UnknownProducers {
      * @param electedNanos the latest time at which this broker may have become the leader
      */
     Arrival arrived(TopicIdPartition partition, ByteBuffer batch, long nowNanos, long electedNanos) {
+        return note(partition, batch, nowNanos, electedNanos, false);
+    }
+
+    /**
+     * Notes a batch that exceeds the topic's limit. Java's producer splits it, and sends the same sequences again. Other clients give it up,
+     * so a known producer learns of the gap behind it at once.
+     */
+    void arrivedTooLarge(TopicIdPartition partition, ByteBuffer batch, long nowNanos) {
+        note(partition, batch, nowNanos, nowNanos, true);
+    }
+
+    private Arrival note(
+            TopicIdPartition partition, ByteBuffer batch, long nowNanos, long electedNanos, boolean isTooLarge) {
         int at = batch.position();
         var writer = new Writer(
                 partition, RecordBatchFormat.producerId(batch, at), RecordBatchFormat.producerEpoch(batch, at));
@@ -59,11 +74,14 @@ final class UnknownProducers {
         }
         sweep(nowNanos);
         boolean hasRoom = lastArrivals.size() < entriesMax;
-        Arrival last = hasRoom ? lastArrivals.put(writer, arrival) : lastArrivals.replace(writer, arrival);
+        var next = new LastBatch(sequence, nowNanos, isTooLarge);
+        LastBatch last = hasRoom ? lastArrivals.put(writer, next) : lastArrivals.replace(writer, next);
         // Without room to recognise its retry, a refused producer would never get through.
         boolean mayOvertake =
                 last == null ? hasRoom && nowNanos - electedNanos < KEPT_NANOS : isAfter(sequence, last.sequence());
-        return mayOvertake ? new Arrival(writer, sequence, nowNanos, true, last != null) : arrival;
+        return mayOvertake
+                ? new Arrival(writer, sequence, nowNanos, true, last != null && !last.isTooLarge())
+                : arrival;
     }
 
     /** The log has the batch, or has refused its sequence. So the log itself checks the later sequences of that producer. */

@@ -61,6 +61,32 @@ class UnknownProducersTest {
     }
 
     @Test
+    void batchDoesNotOvertakeOneThatWasTooLarge(@TempDir Path directory) throws Exception {
+        try (var broker = new BrokerFixture(directory)) {
+            broker.create("t", 1);
+            var handler = broker.produceHandler();
+            ByteBuffer large = BrokerFixture.copy(MemoryRecords.withIdempotentRecords(
+                            Compression.NONE,
+                            7,
+                            (short) 0,
+                            0,
+                            new SimpleRecord(new byte[600_000]),
+                            new SimpleRecord(new byte[600_000]))
+                    .buffer());
+            // The leader's election already gives a reason to refuse the first batch. It gives none for its retry.
+            assertThat(produce(broker, handler, 2)).containsExactly(RETRY);
+
+            var response =
+                    broker.send(handler, 12, BrokerFixture.produceRequest("t", 0, large), ProduceResponseData.class);
+
+            assertThat(BrokerFixture.partitionResponse(response).errorCode())
+                    .isEqualTo(Errors.MESSAGE_TOO_LARGE.code());
+            assertThat(produce(broker, handler, 2, 0, 1, 2))
+                    .containsExactly(RETRY, Errors.NONE, Errors.NONE, Errors.NONE);
+        }
+    }
+
+    @Test
     void establishedLeaderDoubtsOnlyBatchesBehindOneThatItHasNotAppended() {
         long now = UnknownProducers.KEPT_NANOS;
         assertThat(producers.arrived(PARTITION, batch(7, 50), now, 0).mayOvertake())

@@ -2,6 +2,7 @@ package io.millrace.cli.record;
 
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.CommandErrors;
+import java.util.Locale;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RetriableException;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class EarliestFailure {
     private long position = Long.MAX_VALUE;
     private volatile @Nullable CliException failure;
+    private long writtenRecords;
+    private long lastWrittenPosition = -1;
+    private Supplier<String> lastWritten = () -> "";
 
     /** @param at the number of records that were sent before this one */
     synchronized void add(long at, Supplier<CliException> cause) {
@@ -23,10 +27,33 @@ final class EarliestFailure {
         }
     }
 
-    /** Is final only after the producer has answered all records. */
-    @Nullable
-    CliException get() {
-        return failure;
+    /** @param subject names the record at the start of a sentence */
+    synchronized void written(long at, Supplier<String> subject) {
+        writtenRecords++;
+        if (at > lastWrittenPosition) {
+            lastWrittenPosition = at;
+            lastWritten = subject;
+        }
+    }
+
+    boolean isPresent() {
+        return failure != null;
+    }
+
+    /** Is final only after the producer has answered all records. Also names what was written after it, which a second run would repeat. */
+    synchronized @Nullable CliException get() {
+        CliException first = failure;
+        long later = writtenRecords - position;
+        if (first == null || later <= 0) {
+            return first;
+        }
+        String note = String.format(
+                Locale.ROOT,
+                "%nThe command had already sent later records, and %,d of them %s written. %s is the last one that was written.",
+                later,
+                later == 1 ? "was" : "were",
+                lastWritten.get());
+        return new CliException(first.exitCode(), first.getMessage() + note, first);
     }
 
     /** After a timeout, a lost connection or a forced close, the broker may have the record. */

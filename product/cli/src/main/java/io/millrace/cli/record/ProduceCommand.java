@@ -34,7 +34,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "produce",
         header = "Send lines, a JSON array or CSV from stdin or a file to a topic.",
-        description = "Stops at the first record that the broker rejects. Prints a summary to stderr.",
+        description =
+                "Stops when the broker rejects a record, and names the last later one that was written. Prints a summary to stderr.",
         footer = """
             Lines end with LF or CRLF. UTF-16 input with a byte-order mark is converted to
             UTF-8; other bytes are sent as they are. Input in gzip or zstd is decompressed.
@@ -158,6 +159,9 @@ public final class ProduceCommand extends CliCommand {
             });
             run.sendAll(producer, source.reader(), source.parser(), input);
             source.reader().note().ifPresent(err()::println);
+        }
+        if (run.wasInterrupted()) {
+            return ExitCode.FAILED; // the signal's thread prints the result, and sets the exit code
         }
         run.printSummary();
         CliException failure = run.failure();

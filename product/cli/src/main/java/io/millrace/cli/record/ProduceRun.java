@@ -49,6 +49,9 @@ final class ProduceRun {
     private long sentRecords;
 
     private volatile boolean interrupted;
+    /** Whether a stop now would leave out records. Someone who types them may end with Ctrl-C. */
+    private volatile boolean expectsInput = true;
+
     private boolean summaryPrinted;
     /** The record that the producer has not accepted yet. Guarded by this object's lock. */
     private @Nullable SentRecord blocked;
@@ -74,6 +77,7 @@ final class ProduceRun {
             backlog.answered(weight);
             if (error == null && metadata != null) {
                 acknowledged.add(metadata, size);
+                failure.written(position, place::subject);
             } else {
                 failAt(this, error == null ? new IllegalStateException("no metadata") : error);
             }
@@ -95,10 +99,12 @@ final class ProduceRun {
             throws IOException {
         boolean showsProgress = input.isFile() || (Terminal.isStderrTerminal() && !Terminal.isStdinTerminal());
         sender = Thread.currentThread();
+        expectsInput = input.isFile() || !Terminal.isStdinTerminal();
 
         while (!isStopped()) {
             ProducerRecord<byte[], byte[]> next = readNext(producer, reader, parser);
             if (next == null) {
+                expectsInput = false;
                 break;
             }
             send(producer, next, parser.wasCopy(), reader.place());
@@ -148,11 +154,21 @@ final class ProduceRun {
     /** The failure that comes first in the input, or null. */
     @Nullable
     CliException failure() {
-        return failure.get();
+        if (failure.isPresent() || !interrupted || !expectsInput) {
+            return failure.get();
+        }
+        return CliException.failed(String.format(
+                Locale.ROOT,
+                "The command was stopped before the end of its input, after writing the first %,d records.",
+                acknowledged.totals().records()));
+    }
+
+    boolean wasInterrupted() {
+        return interrupted;
     }
 
     private boolean isStopped() {
-        return failure() != null || interrupted;
+        return failure.isPresent() || interrupted;
     }
 
     /** Returns null at the end of the input, and after an invalid item. */
@@ -203,9 +219,9 @@ final class ProduceRun {
             var _ = producer.send(preparation.prepare(next, isCopy, producer), sent);
         } catch (RuntimeException e) {
             failure.add(sent.position, () -> interrupted ? stoppedBeforeResponse(place) : explain(e, place));
-            var _ = Thread.interrupted(); // clears the interrupt, which was meant for this call only
         }
         setBlocked(null);
+        var _ = Thread.interrupted(); // clears an interrupt, which was meant for this call only
         backlog.sent(sent.weight, () -> flush(producer));
     }
 

@@ -181,7 +181,7 @@ public final class ReplayCommand extends ResultCommand {
             }
             int exitCode = run.failure()
                     .map(failure -> FailureOutput.print(FullDiskDetection.explain(failure, client), commandLine()))
-                    .orElse(ExitCode.DONE);
+                    .orElse(complete ? ExitCode.DONE : ExitCode.FAILED);
             signal.finished(exitCode);
             return exitCode;
         }

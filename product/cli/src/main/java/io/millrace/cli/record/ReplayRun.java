@@ -68,7 +68,7 @@ final class ReplayRun implements RecordDestination {
         Header[] headers = dropped.remaining(SpringRetries.headersOfCopy(original, target));
         HeaderNames.copyProblem(headers)
                 .ifPresent(reason -> failure.add(position, () -> notSent(source, CliException.failed(reason))));
-        if (failure.get() != null) {
+        if (failure.isPresent()) {
             return;
         }
         var copy = placement.apply(
@@ -85,6 +85,7 @@ final class ReplayRun implements RecordDestination {
             backlog.answered(weight);
             if (error == null) {
                 sent.incrementAndGet();
+                failure.written(position, () -> source);
             } else if (EarliestFailure.isRefusal(error)) {
                 failure.add(position, () -> notSent(source, CommandErrors.explain(error)));
             } else {
@@ -102,12 +103,12 @@ final class ReplayRun implements RecordDestination {
     public boolean flush() {
         producer.flush();
         progress.update(() -> sent + " records");
-        return failure.get() == null;
+        return !failure.isPresent();
     }
 
     @Override
     public boolean allowsCommits() {
-        return !dryRun && failure.get() == null;
+        return !dryRun && !failure.isPresent();
     }
 
     long sent() {

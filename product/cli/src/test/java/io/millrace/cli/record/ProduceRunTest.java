@@ -92,6 +92,39 @@ class ProduceRunTest {
     }
 
     @Test
+    void namesTheLastLineThatWasWrittenAfterARefusedOne() throws IOException {
+        beforeFlush = () -> {
+            producer.completeNext();
+            producer.errorNext(new RecordTooLargeException("too large"));
+        };
+        send("a\nb\nc\nd\n");
+
+        assertThat(run.failure())
+                .hasMessageStartingWith("Line 2 was not written")
+                .hasMessageEndingWith("2 of them were written. Line 4 is the last one that was written.");
+    }
+
+    @Test
+    void failsIfItIsStoppedBeforeTheEndOfAFile(@TempDir Path directory) throws IOException {
+        try (var input = ProduceInput.open(Files.writeString(directory.resolve("records"), "a\nb\n"))) {
+            // The signal comes between two records, when no call of the producer is there to fail.
+            var reader = new LineReader(input, Integer.MAX_VALUE);
+            run.interrupt(producer);
+            run.sendAll(producer, reader, line -> new ProducerRecord<>("t", line), input);
+        }
+
+        assertThat(run.failure()).hasMessageContaining("stopped before the end of its input");
+    }
+
+    @Test
+    void succeedsIfItIsStoppedAfterTheEndOfItsInput() throws IOException {
+        send("a\n");
+        run.interrupt(producer);
+
+        assertThat(run.failure()).isNull();
+    }
+
+    @Test
     void progressShowsTheShareOfTheFileThatWasRead(@TempDir Path directory) throws IOException {
         try (var input = ProduceInput.open(Files.write(directory.resolve("records"), new byte[4_000]))) {
             assertThat(input.progress()).doesNotContain("left");

@@ -32,14 +32,13 @@ public record ListenerView(ClusterImage image, String listener, OfflineReplicas 
 
     /** Brokers that clients can reach, ordered by id. */
     public Stream<BrokerRegistration> unfencedBrokers() {
-        return allBrokers().filter(broker -> !broker.fenced());
+        return allBrokers()
+                .filter(broker -> !broker.fenced() && endpoint(broker).isPresent());
     }
 
-    /** All brokers with this listener, including fenced ones, ordered by id. */
+    /** All brokers, ordered by id. An operator also has to see those that are fenced, or that lack this listener. */
     public Stream<BrokerRegistration> allBrokers() {
-        return image.brokers().values().stream()
-                .filter(broker -> endpoint(broker).isPresent())
-                .sorted(Comparator.comparingInt(BrokerRegistration::id));
+        return image.brokers().values().stream().sorted(Comparator.comparingInt(BrokerRegistration::id));
     }
 
     /** Cluster members that have never registered as a broker, ordered by id. */

@@ -12,6 +12,8 @@ import io.millrace.quorum.local.CleanShutdownFile;
 import io.millrace.quorum.ratis.RatisMetadataLog;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -50,6 +52,7 @@ record BrokerRegistrar(Path metaDirectory, MetadataLog metadata, RatisMetadataLo
         }
         awaitPermission(
                 broker.id(), previousRun.map(CleanShutdownFile::incarnation).orElse(broker.incarnation()));
+        requireSharedListeners(broker, metadata.image().brokers());
         CommandResult result = StartupWait.confirmed(metadata, new RegisterBroker(broker, loss));
         if (result instanceof CommandResult.Refused refused) {
             throw new IOException("The cluster refuses to register this broker: " + refused.message());
@@ -59,6 +62,35 @@ record BrokerRegistrar(Path metaDirectory, MetadataLog metadata, RatisMetadataLo
             MissingLogDirs.report(metadata, broker.id(), existing);
         }
         new CleanShutdownFile(broker.incarnation(), bootId, false).write(metaDirectory);
+    }
+
+    /**
+     * Refuses a new broker without a listener that all others have: it would get partitions that the clients of this listener cannot reach.
+     * A broker that has run before may drop a listener, because that is how a listener leaves a running cluster.
+     */
+    private static void requireSharedListeners(BrokerRegistration broker, Map<Integer, BrokerRegistration> registered)
+            throws IOException {
+        if (registered.containsKey(broker.id())) {
+            return;
+        }
+        List<String> missing = registered.values().stream()
+                .flatMap(other -> other.endpoints().stream())
+                .filter(endpoint -> !hasListener(broker, endpoint.listener())
+                        && registered.values().stream().allMatch(other -> hasListener(other, endpoint.listener())))
+                .map(endpoint -> endpoint.listener() + " (" + endpoint.protocol() + ')')
+                .distinct()
+                .toList();
+        if (!missing.isEmpty()) {
+            throw new IOException(
+                    "This broker lacks listeners that all other brokers have: " + String.join(", ", missing)
+                            + ". Their clients could not reach its partitions. Add them, and start it again with the same data"
+                            + " directory. 'millrace cluster add' prints the options");
+        }
+    }
+
+    private static boolean hasListener(BrokerRegistration broker, String name) {
+        return broker.endpoints().stream()
+                .anyMatch(endpoint -> endpoint.listener().equals(name));
     }
 
     private void awaitPermission(int brokerId, Uuid incarnation) throws IOException {

@@ -5,8 +5,11 @@ import io.millrace.cli.output.JsonText;
 import io.millrace.client.ResourceReader;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
 import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -28,21 +31,26 @@ final class ClusterAddCommand extends AdminCommand {
     protected void run(Admin admin) {
         Collection<Node> brokers = await(admin.describeCluster().nodes());
         SecurityProtocol protocol = client.securityProtocol();
-        SecuritySettings settings = Endpoint.isTls(protocol) ? settings(admin, brokers) : SecuritySettings.NONE;
-        String command = startCommand(brokers, Endpoint.isTls(protocol)) + settings.options();
+        boolean tls = Endpoint.isTls(protocol);
+        Optional<Config> config = config(admin, brokers);
+        SecuritySettings settings = config.map(SecuritySettings::of).orElse(SecuritySettings.UNKNOWN);
+        NewListeners listeners = config.map(NewListeners::of).orElse(new NewListeners(List.of(protocol.name()), ""));
+        String command = startCommand(brokers, tls) + listeners.options() + settings.options();
         printTextOrJson(
-                instructions(command, brokers, protocol) + settings.notes(), JsonText.object("command", command));
+                instructions(command, brokers, tls, listeners) + listeners.notes() + settings.notes(),
+                JsonText.object("command", command));
         if (json) {
-            settings.notes().lines().forEach(this::warn);
+            (listeners.notes() + settings.notes()).lines().forEach(this::warn);
         }
     }
 
-    private static SecuritySettings settings(Admin admin, Collection<Node> brokers) {
+    /** Empty without the permission to read it. */
+    private static Optional<Config> config(Admin admin, Collection<Node> brokers) {
         try {
-            return SecuritySettings.of(new ResourceReader(admin)
+            return Optional.of(new ResourceReader(admin)
                     .brokerConfig(brokers.iterator().next().id()));
         } catch (ClusterAuthorizationException _) {
-            return SecuritySettings.UNKNOWN;
+            return Optional.empty();
         }
     }
 
@@ -56,15 +64,14 @@ final class ClusterAddCommand extends AdminCommand {
         return "millrace start --join " + addresses + (tls ? " --join-key-file join.key" : insecure);
     }
 
-    static String instructions(String command, Collection<Node> brokers, SecurityProtocol protocol) {
+    static String instructions(String command, Collection<Node> brokers, boolean tls, NewListeners listeners) {
         boolean loopback = isOnlyLoopback(brokers);
-        boolean tls = Endpoint.isTls(protocol);
         String where = loopback
                 ? "The brokers accept connections from this machine only. Run here, with another data directory and"
                         + " port:"
                 : "Run on the new machine, with an address that the other brokers can reach:";
-        String address = loopback ? "127.0.0.1:PORT" : "HOST:PORT";
-        return where + "\n\n  " + command + " --data DIR --listen " + (tls ? protocol + "://" : "") + address + "\n\n"
+        return where + "\n\n  " + command + " --data DIR --listen "
+                + listeners.addresses(loopback ? "127.0.0.1" : "HOST") + "\n\n"
                 + (tls
                         ? "join.key is a copy of meta/cluster.key in the data directory of another broker.\n"
                         : "If the cluster has ACLs, add --join-key-file FILE with a copy of meta/broker.key of another broker.\n")

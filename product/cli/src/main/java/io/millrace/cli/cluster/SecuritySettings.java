@@ -23,7 +23,7 @@ record SecuritySettings(String options, String notes) {
 
     static final SecuritySettings UNKNOWN = new SecuritySettings(
             "",
-            "You may not read the brokers' configuration, so the command lacks their ssl.* and sasl.* settings. Add them, such as"
+            "You may not read the brokers' configuration, so the command lacks their listeners' names and their ssl.* and sasl.* settings. Add them, such as"
                     + " --set ssl.keystore.location=FILE for a certificate of your own authority.\n");
 
     private static final Pattern KEYS = Pattern.compile(

@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Maps exceptions to error messages and exit codes. */
 public final class CommandErrors {
+    public static final String WHERE_THE_CA_IS =
+            "If Millrace has created the broker's certificate, the CA certificate is"
+                    + " meta/ca.pem in its data directory. Otherwise, take the root certificate of your own authority.";
+
     private CommandErrors() {}
 
     public static CliException explain(Throwable failure) {
@@ -112,8 +116,8 @@ public final class CommandErrors {
         }
         return "TLS handshake failed: " + message(cause)
                 + ". If the broker's certificate is not trusted, set ssl.truststore.location to its CA"
-                + " certificate in the file for --client-config, in place of any ssl.truststore.certificates. The CA"
-                + " certificate of a Millrace broker is meta/ca.pem in its data directory.";
+                + " certificate in the file for --client-config, in place of any ssl.truststore.certificates. "
+                + WHERE_THE_CA_IS;
     }
 
     private static String explainClientFailure(KafkaException failure) {

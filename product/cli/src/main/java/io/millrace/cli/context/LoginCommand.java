@@ -5,6 +5,7 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.BootstrapServers;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
+import io.millrace.cli.command.CommandErrors;
 import io.millrace.cli.command.Contexts;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.ResultCommand;
@@ -327,8 +328,8 @@ public final class LoginCommand extends ResultCommand {
         } catch (SslAuthenticationException e) {
             throw CliException.failed(
                     "TLS handshake failed: " + Throwables.getRootCause(e).getMessage()
-                            + ". If the broker's certificate is not trusted, name its CA certificate with --ca. The CA"
-                            + " certificate of a Millrace broker is meta/ca.pem in its data directory.",
+                            + ". If the broker's certificate is not trusted, name its CA certificate with --ca. "
+                            + CommandErrors.WHERE_THE_CA_IS,
                     e);
         }
     }

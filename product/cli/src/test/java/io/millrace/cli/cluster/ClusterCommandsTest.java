@@ -18,7 +18,6 @@ import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.SecurityDisabledException;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -124,7 +123,10 @@ class ClusterCommandsTest {
         assertThat(ClusterAddCommand.startCommand(remote, false))
                 .isEqualTo("millrace start --join 10.0.0.1:9092,[fd00::1]:9092 --insecure");
         assertThat(ClusterAddCommand.instructions(
-                        ClusterAddCommand.startCommand(remote, true), remote, SecurityProtocol.SASL_SSL))
+                        ClusterAddCommand.startCommand(remote, true),
+                        remote,
+                        true,
+                        new NewListeners(List.of("SASL_SSL"), "")))
                 .contains("--join-key-file join.key --data DIR --listen SASL_SSL://HOST:PORT");
     }
 

@@ -194,11 +194,15 @@ public record EffectiveConfig(int brokerId, StaticConfig staticConfig) {
                 (key, values) -> describe(key, values.own(), layers.withDefaults(values.defaults()), source));
     }
 
-    /** All keys of this broker, sorted by name, and the dynamic values of listeners and of Kafka keys without effect. */
+    /** All keys of this broker, sorted by name, the values of listeners, and the dynamic values of Kafka keys without effect. */
     public List<DescribedConfig> describeBroker(ClusterImage image) {
         BrokerConfigLayers layers = layers(image).withDefaults(usableReplicationFactor(image));
-        Stream<ConfigKey> otherKeys = Stream.concat(
-                        layers.broker().keySet().stream(), layers.allBrokers().keySet().stream())
+        Stream<ConfigKey> otherKeys = Stream.of(
+                        layers.broker().keySet().stream(),
+                        layers.allBrokers().keySet().stream(),
+                        layers.file().keySet().stream()
+                                .filter(name -> ListenerKeys.find(name).isPresent()))
+                .flatMap(Function.identity())
                 .distinct()
                 .sorted()
                 .flatMap(name -> ListenerKeys.find(name).or(() -> KafkaBrokerKeys.find(name)).stream());

@@ -314,7 +314,8 @@ public final class ListenerTls {
     private IOException withoutAuthority(X509Certificate certificate) {
         return new IOException("Cannot write client.properties: the key store of listener " + listener
                 + " lacks the certificate of the authority " + certificate.getIssuerX500Principal()
-                + ", which clients have to trust. Add it to the key store, and start again. For PEM: cat ca.pem >> KEYSTORE."
+                + ", which clients have to trust. Add it to the key store, followed by any authorities above it up to the root,"
+                + " and start again. Without the root, clients stop at a renewal by another intermediate authority. For PEM: cat ca.pem >> KEYSTORE."
                 + " For PKCS #12 or JKS: keytool -importcert -alias ca -file ca.pem -keystore KEYSTORE");
     }
 

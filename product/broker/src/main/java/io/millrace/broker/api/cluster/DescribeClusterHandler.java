@@ -72,7 +72,8 @@ public record DescribeClusterHandler(MetadataLog metadata) implements ApiHandler
     }
 
     private static DescribeClusterBroker toBroker(ListenerView view, BrokerRegistration broker) {
-        Endpoint endpoint = view.endpoint(broker).orElseThrow();
+        Endpoint endpoint =
+                view.endpoint(broker).orElseGet(() -> broker.endpoints().getFirst());
         return new DescribeClusterBroker()
                 .setBrokerId(broker.id())
                 .setHost(endpoint.host())

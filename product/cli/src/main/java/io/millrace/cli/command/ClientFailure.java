@@ -1,6 +1,7 @@
 package io.millrace.cli.command;
 
 import java.util.regex.Pattern;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /** Failures that Kafka's Java clients tell apart only by their text. They select the advice and exit code of a command that has failed anyway. */
@@ -8,6 +9,7 @@ public enum ClientFailure {
     INVALID_JAAS_CONFIG(IllegalArgumentException.class, "JAAS config"),
     CORRUPT_RECORDS(RuntimeException.class, " corrupt "),
     EXPIRED_RECORDS(TimeoutException.class, "^Expiring \\d+ record|^Failed to allocate "),
+    BESIDE_INVALID_RECORD(KafkaException.class, "because it was part of a batch which had"),
     NO_LEADER(TimeoutException.class, "listOffsets\\(api=METADATA\\)"),
     UNKNOWN_PARTITION(TimeoutException.class, "^Partition "),
     UNKNOWN_TOPIC(TimeoutException.class, "^Topic .* not present in metadata");

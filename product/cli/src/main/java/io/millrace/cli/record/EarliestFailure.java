@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class EarliestFailure {
     private long position = Long.MAX_VALUE;
     private volatile @Nullable CliException failure;
+    private long firstOfRefusedBatch = Long.MAX_VALUE;
+    private String refusedBatchStart = "";
     private long writtenRecords;
     private long lastWrittenPosition = -1;
     private Supplier<String> lastWritten = () -> "";
@@ -24,6 +26,18 @@ final class EarliestFailure {
         if (at < position) {
             position = at;
             failure = cause.get();
+        }
+    }
+
+    /**
+     * Notes a valid record that was refused with an invalid one of its batch. The producer reports that one too, with the cause.
+     *
+     * @param subject names the record at the start of a sentence
+     */
+    synchronized void besideInvalid(long at, String subject) {
+        if (at < firstOfRefusedBatch) {
+            firstOfRefusedBatch = at;
+            refusedBatchStart = subject;
         }
     }
 
@@ -43,17 +57,24 @@ final class EarliestFailure {
     /** Is final only after the producer has answered all records. Also names what was written after it, which a second run would repeat. */
     synchronized @Nullable CliException get() {
         CliException first = failure;
-        long later = writtenRecords - position;
-        if (first == null || later <= 0) {
-            return first;
+        if (first == null) {
+            return null;
         }
-        String note = String.format(
-                Locale.ROOT,
-                "%nThe command had already sent later records, and %,d of them %s written. %s is the last one that was written.",
-                later,
-                later == 1 ? "was" : "were",
-                lastWritten.get());
-        return new CliException(first.exitCode(), first.getMessage() + note, first);
+        String note = "";
+        if (firstOfRefusedBatch < position) {
+            note += "\nThe broker refuses a whole batch. " + refusedBatchStart
+                    + " is the first one that was not written.";
+        }
+        long later = writtenRecords - Math.min(position, firstOfRefusedBatch);
+        if (later > 0) {
+            note += String.format(
+                    Locale.ROOT,
+                    "\nThe command had already sent later records, and %,d of them %s written. %s is the last one that was written.",
+                    later,
+                    later == 1 ? "was" : "were",
+                    lastWritten.get());
+        }
+        return note.isEmpty() ? first : new CliException(first.exitCode(), first.getMessage() + note, first);
     }
 
     /** After a timeout, a lost connection or a forced close, the broker may have the record. */

@@ -133,9 +133,24 @@ public final class ProduceCommand extends CliCommand {
                 .map(again -> new DumpFile(
                         again, inputOptions, bytes -> inputOptions.open(bytes, defaults, encoding, MAX_RECORD_BYTES)));
         var run = new ProduceRun(topic, preparation(dump), json, out(), err());
+        try (var signal = new StopSignal(ClientOptions.STOP_TIMEOUT)) {
+            send(run, defaults, encoding, signal);
+            if (run.wasInterrupted()) {
+                return ExitCode.FAILED; // the signal's thread prints the result, and sets the exit code
+            }
+            run.printSummary();
+        }
+        CliException failure = run.failure();
+        if (failure != null) {
+            throw failure;
+        }
+        return ExitCode.DONE;
+    }
+
+    private void send(ProduceRun run, RecordDefaults defaults, RecordEncoding encoding, StopSignal signal)
+            throws IOException {
         try (var input = ProduceInput.open(file);
                 InputStream bytes = inputOptions.unpacked(input);
-                var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
                 var producer = new KafkaProducer<byte[], byte[]>(producerConfig(
                         client,
                         acks,
@@ -160,16 +175,6 @@ public final class ProduceCommand extends CliCommand {
             run.sendAll(producer, source.reader(), source.parser(), input);
             source.reader().note().ifPresent(err()::println);
         }
-        if (run.wasInterrupted()) {
-            return ExitCode.FAILED; // the signal's thread prints the result, and sets the exit code
-        }
-        run.printSummary();
-        CliException failure = run.failure();
-
-        if (failure != null) {
-            throw failure;
-        }
-        return ExitCode.DONE;
     }
 
     private RecordPreparation preparation(Optional<DumpFile> dump) {

@@ -2,6 +2,7 @@ package io.millrace.cli.record;
 
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.Terminal;
 import io.millrace.system.Amounts;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -14,19 +15,28 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apache.kafka.common.utils.Time;
 import org.jspecify.annotations.Nullable;
 
 /** The file or stdin that {@code produce} reads. Counts the bytes, to show progress. */
 final class ProduceInput extends InputStream {
+    private static final Path STDIN = Path.of("/dev/stdin");
+
+    /** The JVM needs some milliseconds to tell the command of a signal. */
+    private static final long SIGNAL_DELAY_MS = 100;
+
     private final InputStream in;
     /** 0 if it is unknown, as for a pipe. */
     private final long sizeBytes;
 
     private final boolean isFile;
     private final long startNanos = System.nanoTime();
+    private final boolean isPipe;
     private long readBytes;
+    private boolean isWithinLine;
 
-    private ProduceInput(InputStream in, long sizeBytes, boolean isFile) {
+    ProduceInput(InputStream in, long sizeBytes, boolean isFile, boolean isPipe) {
+        this.isPipe = isPipe;
         this.in = in;
         this.sizeBytes = sizeBytes;
         this.isFile = isFile;
@@ -35,11 +45,11 @@ final class ProduceInput extends InputStream {
     /** @param file null or "-" for stdin */
     static ProduceInput open(@Nullable Path file) {
         if (file == null || isStdin(file)) {
-            return new ProduceInput(System.in, 0, false);
+            return new ProduceInput(System.in, 0, false, !Files.isRegularFile(STDIN) && !Terminal.isStdinTerminal());
         }
         try {
             return new ProduceInput(
-                    new FileInputStream(file.toFile()), file.toFile().length(), true);
+                    new FileInputStream(file.toFile()), file.toFile().length(), true, !Files.isRegularFile(file));
         } catch (FileNotFoundException e) {
             throw new CliException(
                     Files.exists(file) ? ExitCode.USAGE : ExitCode.NOT_FOUND,
@@ -57,7 +67,7 @@ final class ProduceInput extends InputStream {
         if (file != null && !isStdin(file)) {
             return Files.isRegularFile(file) ? Optional.of(() -> open(file)) : Optional.empty();
         }
-        return Files.isRegularFile(Path.of("/dev/stdin"))
+        return Files.isRegularFile(STDIN)
                 ? Optional.of(repeated(new FileInputStream(FileDescriptor.in).getChannel()))
                 : Optional.empty();
     }
@@ -68,7 +78,7 @@ final class ProduceInput extends InputStream {
      */
     static Supplier<ProduceInput> repeated(FileChannel channel) throws IOException {
         long start = channel.position();
-        return () -> new ProduceInput(new ChannelStream(channel, start), 0, false);
+        return () -> new ProduceInput(new ChannelStream(channel, start), 0, false, false);
     }
 
     private static boolean isStdin(Path file) {
@@ -108,6 +118,10 @@ final class ProduceInput extends InputStream {
         return isFile;
     }
 
+    boolean isPipe() {
+        return isPipe;
+    }
+
     /** 0 if it is unknown. */
     long sizeBytes() {
         return sizeBytes;
@@ -125,15 +139,22 @@ final class ProduceInput extends InputStream {
 
     @Override
     public int read() throws IOException {
-        int next = in.read();
-        readBytes += next < 0 ? 0 : 1;
-        return next;
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
     }
 
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
         int count = in.read(bytes, offset, length);
-        readBytes += Math.max(0, count);
+        if (count > 0) {
+            readBytes += count;
+            isWithinLine = bytes[offset + count - 1] != '\n';
+        } else if (count < 0 && isPipe && isWithinLine) {
+            // Ctrl-C may have stopped the pipe's writer. The command has to learn of that before it sends the rest as a
+            // record.
+            isWithinLine = false;
+            Time.SYSTEM.sleep(SIGNAL_DELAY_MS);
+        }
         return count;
     }
 

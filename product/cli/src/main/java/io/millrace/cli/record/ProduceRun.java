@@ -49,7 +49,7 @@ final class ProduceRun {
     private long sentRecords;
 
     private volatile boolean interrupted;
-    /** Whether a stop now would leave out records. Someone who types them may end with Ctrl-C. */
+    /** Whether a stop now may leave out records. The writer of a pipe may have been stopped too. Someone who types may end with Ctrl-C. */
     private volatile boolean expectsInput = true;
 
     private boolean summaryPrinted;
@@ -78,6 +78,8 @@ final class ProduceRun {
             if (error == null && metadata != null) {
                 acknowledged.add(metadata, size);
                 failure.written(position, place::subject);
+            } else if (error != null && ClientFailure.BESIDE_INVALID_RECORD.matches(error)) {
+                failure.besideInvalid(position, place.subject());
             } else {
                 failAt(this, error == null ? new IllegalStateException("no metadata") : error);
             }
@@ -103,8 +105,11 @@ final class ProduceRun {
 
         while (!isStopped()) {
             ProducerRecord<byte[], byte[]> next = readNext(producer, reader, parser);
+            if (interrupted) {
+                break; // Ctrl-C also stops the writer of a pipe, which ends the input in the middle of a record
+            }
             if (next == null) {
-                expectsInput = false;
+                expectsInput &= input.isPipe();
                 break;
             }
             send(producer, next, parser.wasCopy(), reader.place());
@@ -159,7 +164,7 @@ final class ProduceRun {
         }
         return CliException.failed(String.format(
                 Locale.ROOT,
-                "The command was stopped before the end of its input, after writing the first %,d records.",
+                "The command was stopped, so it may have left out a part of its input. It has written the first %,d records.",
                 acknowledged.totals().records()));
     }
 

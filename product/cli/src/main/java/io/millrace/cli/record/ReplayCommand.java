@@ -121,12 +121,18 @@ public final class ReplayCommand extends ResultCommand {
     @Override
     public Integer call() {
         client.configureLogging();
+        var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
+        int exitCode = ExitCode.FAILED;
         try (RegistryConnection connection = registry.open(client)) {
-            return replay(decode.decoding(connection, schemaFiles.read(), err()));
+            exitCode = replay(decode.decoding(connection, schemaFiles.read(), err()), signal);
+            return exitCode;
+        } finally {
+            // After a signal this ends the process, so the consumer must have left its group.
+            signal.finished(exitCode);
         }
     }
 
-    private int replay(CommandDecoding decoding) {
+    private int replay(CommandDecoding decoding, StopSignal signal) {
         if (group != null && !filter.isEmpty()) {
             throw CliException.usage(
                     "--group cannot be combined with a filter, because the group would skip the other records for good."
@@ -146,8 +152,7 @@ public final class ReplayCommand extends ResultCommand {
         Map<String, Object> config = ConsumeCommand.consumerConfig(client, group);
 
         var progress = new ProgressLine(err(), !show && Terminal.isStderrTerminal());
-        try (var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
-                var producer = new KafkaProducer<byte[], byte[]>(ProduceCommand.producerConfig(
+        try (var producer = new KafkaProducer<byte[], byte[]>(ProduceCommand.producerConfig(
                         client, "all", "none", ProduceBatchSize.ofCopies(client, target)));
                 var consumer = new KafkaConsumer<byte[], byte[]>(config)) {
             if (consumer.partitionsFor(target).isEmpty()) {
@@ -179,11 +184,9 @@ public final class ReplayCommand extends ResultCommand {
             if (run.sent() > 0) {
                 dropped.unused().forEach(name -> warn("--drop-header " + name + " has removed no header."));
             }
-            int exitCode = run.failure()
+            return run.failure()
                     .map(failure -> FailureOutput.print(FullDiskDetection.explain(failure, client), commandLine()))
                     .orElse(complete ? ExitCode.DONE : ExitCode.FAILED);
-            signal.finished(exitCode);
-            return exitCode;
         }
     }
 

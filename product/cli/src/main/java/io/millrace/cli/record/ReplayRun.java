@@ -3,6 +3,7 @@ package io.millrace.cli.record;
 import io.millrace.api.queues.DeadLetterOrigin;
 import io.millrace.api.queues.SpringRetries;
 import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ClientFailure;
 import io.millrace.cli.command.CommandErrors;
 import io.millrace.cli.output.ProgressLine;
 import io.millrace.formats.HeaderNames;
@@ -86,6 +87,8 @@ final class ReplayRun implements RecordDestination {
             if (error == null) {
                 sent.incrementAndGet();
                 failure.written(position, () -> source);
+            } else if (ClientFailure.BESIDE_INVALID_RECORD.matches(error)) {
+                failure.besideInvalid(position, source);
             } else if (EarliestFailure.isRefusal(error)) {
                 failure.add(position, () -> notSent(source, CommandErrors.explain(error)));
             } else {

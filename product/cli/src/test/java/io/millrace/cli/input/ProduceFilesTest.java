@@ -78,6 +78,21 @@ class ProduceFilesTest {
         assertStoredInOrder(topic, lines.size());
     }
 
+    @Test
+    void namesTheInvalidLineAndTheStartOfItsBatch() throws IOException {
+        Path file = Files.write(
+                directory.resolve("keys.jsonl"),
+                List.of("{\"key\":\"a\",\"value\":1}", "{\"key\":\"b\",\"value\":2}", "{\"value\":3}"));
+        cluster.run("topic create needs-keys --config cleanup.policy=compact");
+
+        assertThat(cluster.run(
+                        ExitCode.FAILED,
+                        "produce needs-keys --format json --timeout 60 -X linger.ms=20000 -X request.timeout.ms=30000 --file "
+                                + file))
+                .contains("Line 3 was not written", "without key", "Line 1 is the first one that was not written");
+        assertThat(consumed("needs-keys", "")).isEmpty();
+    }
+
     private void assertStoredInOrder(String topic, int count) {
         await().atMost(Duration.ofMinutes(1)) // with acks=1, the last records may not be committed yet
                 .untilAsserted(() -> assertThat(consumed(topic, "").stream().map(line -> line.replaceAll("\\D+", "")))

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.cli.input.LineReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
+import java.io.SequenceInputStream;
 import java.io.Writer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -113,15 +115,41 @@ class ProduceRunTest {
             run.sendAll(producer, reader, line -> new ProducerRecord<>("t", line), input);
         }
 
-        assertThat(run.failure()).hasMessageContaining("stopped before the end of its input");
+        assertThat(run.failure()).hasMessageContaining("may have left out a part of its input");
     }
 
     @Test
-    void succeedsIfItIsStoppedAfterTheEndOfItsInput() throws IOException {
-        send("a\n");
+    void succeedsIfItIsStoppedAfterTheEndOfAFile(@TempDir Path directory) throws IOException {
+        try (var input = ProduceInput.open(Files.writeString(directory.resolve("records"), "a"))) {
+            run.sendAll(
+                    producer, new LineReader(input, Integer.MAX_VALUE), line -> new ProducerRecord<>("t", line), input);
+        }
         run.interrupt(producer);
 
         assertThat(run.failure()).isNull();
+    }
+
+    @Test
+    void sendsNoFragmentIfTheSignalHasAlsoEndedAPipe() throws IOException {
+        InputStream end = new InputStream() {
+            @Override
+            public int read() {
+                run.interrupt(producer);
+                return -1;
+            }
+
+            @Override
+            public int read(byte[] bytes, int offset, int length) {
+                return read();
+            }
+        };
+        var pipe = new SequenceInputStream(new ByteArrayInputStream("a\nha".getBytes(UTF_8)), end);
+        var input = new ProduceInput(pipe, 0, false, true);
+
+        run.sendAll(producer, new LineReader(input, Integer.MAX_VALUE), line -> new ProducerRecord<>("t", line), input);
+
+        assertThat(callbacks).hasSize(1);
+        assertThat(run.failure()).hasMessageContaining("may have left out a part of its input");
     }
 
     @Test

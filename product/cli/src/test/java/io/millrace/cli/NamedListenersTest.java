@@ -56,6 +56,21 @@ class NamedListenersTest {
     }
 
     @Test
+    void doctorNamesAMissingListenerInsteadOfAdvisingAnUncleanElection() throws IOException {
+        try (var first = start("first", BOTH, Map.of())) {
+            var join = Map.of("join", InProcessCommands.address(first));
+            try (var _ = start("second", BOTH, join)) {
+                eventually(() -> commands(first).run("topic create t --partitions 2 --replication-factor 1"));
+            }
+            try (var _ = start("second", "EXTERNAL://127.0.0.1:0", join)) {
+                eventually(() -> assertThat(commands(first).run(ExitCode.FAILED, "doctor"))
+                        .contains("whose leader lacks the listener")
+                        .doesNotContain("unclean"));
+            }
+        }
+    }
+
+    @Test
     void newBrokerNeedsEveryListenerButAMemberMayDropOneAndStaysVisible() throws IOException {
         try (var first = start("first", BOTH, Map.of())) {
             var join = Map.of("join", InProcessCommands.address(first));

@@ -143,8 +143,9 @@ final class ClusterDrainCommand extends ReassignmentCommand {
     private List<String> problems(List<TopicPartition> leaderless, BrokerDrain drain) {
         List<String> problems = new ArrayList<>();
         if (!leaderless.isEmpty()) {
-            problems.add("Without a leader: " + PartitionNames.summary(leaderless)
-                    + ". Start the brokers that have their replicas, or delete the topics.");
+            problems.add(
+                    "Without a leader: " + PartitionNames.summary(leaderless)
+                            + ". Run 'millrace doctor' for the cause. If a broker with their replicas is down, start it. If they are lost, delete the topics.");
         }
         List<TopicPartition> onEveryBroker =
                 unmovable(drain, partition -> partition.replicas().size() > 1);

@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 
 /** Resolves the address that each broker advertises, connects to it and logs in, as a client on this machine does. */
@@ -37,10 +39,23 @@ record AddressChecks(Diagnosis diagnosis, MetadataProbe probe, MetadataResponseD
                         unusable.add(broker.nodeId());
                     }
                 }
+                findLeadersWithoutListener();
                 return "Every advertised address resolves and answers.";
             });
         }
         return unusable;
+    }
+
+    private void findLeadersWithoutListener() {
+        diagnosis.addForAny(
+                Level.ERROR,
+                "Partitions whose leader lacks the listener that this command uses",
+                cluster.topics().stream()
+                        .flatMap(topic -> topic.partitions().stream()
+                                .filter(each -> each.errorCode() == Errors.LISTENER_NOT_FOUND.code())
+                                .map(each -> new TopicPartition(topic.name(), each.partitionIndex()))),
+                "They have a leader, but clients of this listener cannot reach it. Give every broker this listener, or move"
+                        + " clients and commands to one that all brokers have.");
     }
 
     private static String address(MetadataResponseBroker broker) {

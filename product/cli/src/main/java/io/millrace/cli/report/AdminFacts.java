@@ -44,6 +44,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the state of a cluster with Kafka's admin client. For one run of a command. */
@@ -93,7 +94,7 @@ public final class AdminFacts implements ClusterFacts {
                         .map(each -> new PartitionFacts(
                                 new TopicPartition(topic.name(), each.partitionIndex()),
                                 topic.isInternal(),
-                                each.leaderId() >= 0,
+                                each.leaderId() >= 0 || each.errorCode() == Errors.LISTENER_NOT_FOUND.code(),
                                 each.replicaNodes(),
                                 each.isrNodes())));
     }

@@ -63,7 +63,8 @@ final class PendingProduce extends PendingWrite {
         RejectedBatch rejected = RecordBatchValidation.check(batch, settings, context.apiVersion(), nowMs, firstPass);
         if (rejected != null) {
             if (rejected.error() == Errors.MESSAGE_TOO_LARGE) {
-                unknownProducers.arrivedTooLarge(partition.id(), batch, context.startedNanos());
+                // Java's producer splits the batch, and sends the same sequences again.
+                unknownProducers.arrived(partition.id(), batch, context.startedNanos(), electedNanos);
             }
             reject(partition, result, rejected);
             return;
@@ -101,6 +102,7 @@ final class PendingProduce extends PendingWrite {
                 @Override
                 void rejectWith(Errors error, @Nullable String message) {
                     context.releaseBody();
+                    arrival.answered(error);
                     fail(result, error, message);
                 }
             });
@@ -188,13 +190,15 @@ final class PendingProduce extends PendingWrite {
         @Override
         protected void completed(Errors error, @Nullable String message, long baseOffset, long appendTimeMs) {
             boolean isGap = error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER;
-            if (error == Errors.NONE || (isGap && !arrival.followsUnwritten())) {
+            if (error == Errors.NONE || (isGap && !arrival.followsRetriedBatch())) {
                 unknownProducers.settled(arrival);
             }
             // All clients retry after NOT_ENOUGH_REPLICAS. The errors about sequences are fatal for some. After a gap,
             // librdkafka takes a new epoch, in which it can write batches of other partitions a second time.
-            boolean needsRetry = error == Errors.UNKNOWN_PRODUCER_ID || (isGap && arrival.followsUnwritten());
-            super.completed(needsRetry ? Errors.NOT_ENOUGH_REPLICAS : error, message, baseOffset, appendTimeMs);
+            boolean needsRetry = error == Errors.UNKNOWN_PRODUCER_ID || (isGap && arrival.followsRetriedBatch());
+            Errors answer = needsRetry ? Errors.NOT_ENOUGH_REPLICAS : error;
+            arrival.answered(answer);
+            super.completed(answer, message, baseOffset, appendTimeMs);
         }
     }
 }

@@ -6,6 +6,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the oldest unacknowledged batch of an idempotent producer that a log does not know. Safe for any thread.
@@ -27,19 +30,43 @@ final class UnknownProducers {
     private final long entriesMax;
 
     /** Has the writers whose last batch is in progress or was refused. */
-    private final Map<Writer, LastBatch> lastArrivals = new ConcurrentHashMap<>();
+    private final Map<Writer, Received> lastArrivals = new ConcurrentHashMap<>();
 
     private volatile long sweptNanos;
 
     record Writer(TopicIdPartition partition, long producerId, short epoch) {}
 
+    /** A batch that this broker has received. */
+    static final class Received {
+        private final int sequence;
+        private final long nanos;
+        private volatile boolean awaitsRetry;
+
+        private Received(int sequence, long nanos) {
+            this.sequence = sequence;
+            this.nanos = nanos;
+        }
+    }
+
     /**
      * @param mayOvertake whether an earlier batch of the writer may still be missing
-     * @param followsUnwritten whether this broker has itself received such a batch, which its producer will send again
+     * @param earlier such a batch, if this broker has itself received one
      */
-    record Arrival(Writer writer, int sequence, long nanos, boolean mayOvertake, boolean followsUnwritten) {}
+    record Arrival(
+            Writer writer,
+            Received batch,
+            boolean mayOvertake,
+            @Nullable Received earlier) {
+        /** Notes the error that the producer gets for this batch. */
+        void answered(Errors error) {
+            batch.awaitsRetry = error.exception() instanceof RetriableException;
+        }
 
-    private record LastBatch(int sequence, long nanos, boolean isTooLarge) {}
+        /** Whether a retry will close a gap before this batch. An invalid batch leaves a gap for good. */
+        boolean followsRetriedBatch() {
+            return earlier != null && earlier.awaitsRetry;
+        }
+    }
 
     UnknownProducers(long heapBytesMax) {
         this.entriesMax = heapBytesMax / ENTRY_BYTES;
@@ -51,37 +78,20 @@ final class UnknownProducers {
      * @param electedNanos the latest time at which this broker may have become the leader
      */
     Arrival arrived(TopicIdPartition partition, ByteBuffer batch, long nowNanos, long electedNanos) {
-        return note(partition, batch, nowNanos, electedNanos, false);
-    }
-
-    /**
-     * Notes a batch that exceeds the topic's limit. Java's producer splits it, and sends the same sequences again. Other clients give it up,
-     * so a known producer learns of the gap behind it at once.
-     */
-    void arrivedTooLarge(TopicIdPartition partition, ByteBuffer batch, long nowNanos) {
-        note(partition, batch, nowNanos, nowNanos, true);
-    }
-
-    private Arrival note(
-            TopicIdPartition partition, ByteBuffer batch, long nowNanos, long electedNanos, boolean isTooLarge) {
         int at = batch.position();
         var writer = new Writer(
                 partition, RecordBatchFormat.producerId(batch, at), RecordBatchFormat.producerEpoch(batch, at));
-        int sequence = RecordBatchFormat.baseSequence(batch, at);
-        var arrival = new Arrival(writer, sequence, nowNanos, false, false);
+        var next = new Received(RecordBatchFormat.baseSequence(batch, at), nowNanos);
         if (writer.producerId() < 0) {
-            return arrival;
+            return new Arrival(writer, next, false, null);
         }
         sweep(nowNanos);
         boolean hasRoom = lastArrivals.size() < entriesMax;
-        var next = new LastBatch(sequence, nowNanos, isTooLarge);
-        LastBatch last = hasRoom ? lastArrivals.put(writer, next) : lastArrivals.replace(writer, next);
+        Received last = hasRoom ? lastArrivals.put(writer, next) : lastArrivals.replace(writer, next);
         // Without room to recognise its retry, a refused producer would never get through.
         boolean mayOvertake =
-                last == null ? hasRoom && nowNanos - electedNanos < KEPT_NANOS : isAfter(sequence, last.sequence());
-        return mayOvertake
-                ? new Arrival(writer, sequence, nowNanos, true, last != null && !last.isTooLarge())
-                : arrival;
+                last == null ? hasRoom && nowNanos - electedNanos < KEPT_NANOS : isAfter(next.sequence, last.sequence);
+        return new Arrival(writer, next, mayOvertake, mayOvertake ? last : null);
     }
 
     /** The log has the batch, or has refused its sequence. So the log itself checks the later sequences of that producer. */
@@ -100,7 +110,7 @@ final class UnknownProducers {
     private void sweep(long nowNanos) {
         if (Math.abs(nowNanos - sweptNanos) >= SWEEP_NANOS) {
             sweptNanos = nowNanos;
-            lastArrivals.values().removeIf(last -> nowNanos - last.nanos() >= KEPT_NANOS);
+            lastArrivals.values().removeIf(last -> nowNanos - last.nanos >= KEPT_NANOS);
         }
     }
 }

@@ -129,6 +129,29 @@ class UnknownProducersTest {
     }
 
     @Test
+    void reportsTheGapBehindAnInvalidCompressedBatchAtOnce(@TempDir Path directory) throws Exception {
+        try (var broker = new BrokerFixture(directory)) {
+            broker.cluster.create("t", List.of(List.of(0)), Map.of("message.timestamp.after.max.ms", "1000"));
+            var handler = broker.produceHandler();
+            assertThat(produce(broker, handler, 0)).containsExactly(Errors.NONE);
+            ByteBuffer invalid = BrokerFixture.copy(MemoryRecords.withIdempotentRecords(
+                            Compression.gzip().build(),
+                            7,
+                            (short) 0,
+                            1,
+                            new SimpleRecord(Long.MAX_VALUE / 2, new byte[1]))
+                    .buffer());
+
+            var response =
+                    broker.send(handler, 12, BrokerFixture.produceRequest("t", 0, invalid), ProduceResponseData.class);
+
+            assertThat(BrokerFixture.partitionResponse(response).errorCode())
+                    .isEqualTo(Errors.INVALID_TIMESTAMP.code());
+            assertThat(produce(broker, handler, 2, 3)).containsOnly(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        }
+    }
+
+    @Test
     void refusesLaterBatchesWhileTheOldestFailsForOtherReasons() {
         for (int round = 0; round < 3; round++) {
             producers.arrived(PARTITION, batch(7, 0), 0, 0);

@@ -154,7 +154,7 @@ final class PartitionStateMachine {
             case StopRequested(Errors error) -> stop(error);
             case AppendsPaused _ -> pauseAppends();
             case UrgentAppendRequested(PartitionAppend append) -> writeOrReject(append);
-            case MissedMarkersAttempted(boolean areWritten) -> lacksMarkers = !areWritten && role instanceof Elected;
+            case MissedMarkersAttempted(boolean areWritten) -> markersAttempted(areWritten);
             case AppendsResumed _ -> resumeAppends();
             case QueueWritten _ -> queueWritten();
             case LogOpened(LogView opened) -> opened(opened);
@@ -398,6 +398,10 @@ final class PartitionStateMachine {
         if (log == null) {
             effects.add(new OpenLog());
         }
+    }
+
+    private void markersAttempted(boolean areWritten) {
+        lacksMarkers = !areWritten && role instanceof Elected;
     }
 
     private void writeUnlessMarkersLack(PartitionAppend append) {

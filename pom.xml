@@ -85,7 +85,8 @@
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.23.1</jackson.version>
     <micrometer.version>1.18.1</micrometer.version>
-    <duckdb.version>2.0.1.0</duckdb.version>
+    <!-- 2.0.1.0 fails with 'Operation requires a flat vector' when TableCommandsTest writes untidy JSON. -->
+    <duckdb.version>2.0.0.1</duckdb.version>
     <!-- The jar with the native library. Without a classifier it has those of all platforms, and is the only one for macOS. -->
     <duckdb.classifier/>
     <iceberg.version>1.12.0</iceberg.version>

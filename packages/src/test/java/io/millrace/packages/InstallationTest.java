@@ -96,7 +96,7 @@ class InstallationTest {
             await("a file that is larger than its records")
                     .atMost(Duration.ofMinutes(2))
                     .until(() -> {
-                        run("head -c 3000000 /dev/zero | base64 -w 100000 | kcat -b 127.0.0.1 -P -t busy -p 0"
+                        run("head -c 3000000 /dev/zero | base64 -w 50000 | kcat -b 127.0.0.1 -P -t busy -p 0"
                                 + " -X batch.num.messages=1 -X max.in.flight=1"); // large writes are not preallocated
                         return Files.size(segment) > 2 * producedBytes.addAndGet(4_000_000);
                     });

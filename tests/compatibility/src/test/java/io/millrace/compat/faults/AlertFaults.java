@@ -40,7 +40,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * memory keep the free space of this machine out of the results.
  */
 final class AlertFaults implements AutoCloseable {
-    /** Its only replica is on broker 2. */
+    /** Its only replica is on broker 2. Restore points leave it out, so its damage cannot be repaired. */
     static final TopicPartition UNREPLICATED = new TopicPartition("unreplicated", 0);
 
     private static final TopicPartition TIERED = new TopicPartition("tiered", 0);
@@ -96,7 +96,8 @@ final class AlertFaults implements AutoCloseable {
         cluster.awaitMetadata();
         try (Admin admin = cluster.clients().admin()) {
             done(admin.createTopics(List.of(
-                            new NewTopic(UNREPLICATED.topic(), Map.of(0, List.of(2))),
+                            new NewTopic(UNREPLICATED.topic(), Map.of(0, List.of(2)))
+                                    .configs(Map.of("restore.point.enable", "false")),
                             new NewTopic("strict", Map.of(0, List.of(0, 1, 2)))
                                     .configs(Map.of("min.insync.replicas", "3", "max.message.bytes", "1000")),
                             new NewTopic(TIERED.topic(), Map.of(0, List.of(0)))

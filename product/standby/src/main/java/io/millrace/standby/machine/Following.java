@@ -1,7 +1,9 @@
 package io.millrace.standby.machine;
 
 import com.google.common.collect.Maps;
+import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.api.standby.DescribePrimaryCall.Primary;
+import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.PairRole;
@@ -90,10 +92,23 @@ final class Following {
         }
         Supplier<Step> follow =
                 () -> PeerContact.requireHistory(at, primary.count(), () -> follow(primary, withMetadata));
-        // The leaders go on copying records from a primary that has lost metadata.
+        // The leaders go on copying records from a primary that has lost metadata, but no topic is examined.
         return measurePrimary(
                 primary,
-                () -> primary.count() < at.progress().count() ? cuts.startGroups(primary, follow) : follow.get());
+                () -> primary.count() < at.progress().count()
+                        ? holdPromoted(primary, () -> cuts.startGroups(primary, follow))
+                        : follow.get());
+    }
+
+    /** Older disks of this cluster can have a writable topic that the primary has since copied, and was promoted from. */
+    private Step holdPromoted(Primary primary, Supplier<Step> then) {
+        List<String> ids = primary.topics().values().stream()
+                .map(DescribePrimaryCall.Source::promotedFrom)
+                .filter(id -> !id.isEmpty())
+                .toList();
+        List<MetadataCommand> commands =
+                PairRules.holdTopics(at.image(), at.link, ids).stream().toList();
+        return commands.isEmpty() ? then.get() : at.submit(commands, () -> Step.End.AGAIN);
     }
 
     /** A partition that is not available keeps its last end, and one that the primary lacks has no records there. */

@@ -242,6 +242,18 @@ public final class PairRules {
         };
     }
 
+    /** Returns a command that makes the topics with these ids read-only, unless they are. */
+    public static Optional<MetadataCommand> holdTopics(ClusterImage image, StandbyLink link, List<String> topicIds) {
+        return Optional.of(hold(image, link, topicIds, false))
+                .filter(marks -> !marks.isEmpty())
+                .map(marks -> change(
+                        image,
+                        link.primaryId(),
+                        StandbyMarks.link(image),
+                        marks,
+                        StandbyMarks.role(image, link.primaryId())));
+    }
+
     /** Returns the changes that make topics read-only: those with these ids, those that have copied them, and perhaps all that the link selects. */
     private static List<MarkChange> hold(
             ClusterImage image, StandbyLink link, List<String> topicIds, boolean holdsSelection) {

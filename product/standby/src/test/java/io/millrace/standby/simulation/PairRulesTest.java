@@ -140,6 +140,20 @@ class PairRulesTest {
     }
 
     @Test
+    void standbyHoldsOnlyTheNamedTopicsAndOnlyOnce() {
+        var _ = topic("orders");
+        var _ = topic("own");
+        create(toWest(), List.of(), Optional.empty());
+        var ids = List.of(east.image().topic("orders").orElseThrow().id().toString());
+
+        east.apply(PairRules.holdTopics(east.image(), toWest(), ids).orElseThrow());
+
+        assertThat(east.mark("orders").isReadOnly()).isTrue();
+        assertThat(east.mark("own").isReadOnly()).isFalse();
+        assertThat(PairRules.holdTopics(east.image(), toWest(), ids)).isEmpty();
+    }
+
+    @Test
     void detachedClusterIgnoresItsFormerPrimary() {
         create(toWest(), List.of(), Optional.empty());
         assertThat(PairRules.promote(east.image(), new PromoteStandbyCall.Request(false, false, true), 1))

@@ -320,7 +320,7 @@ final class ModelSteps {
                         position,
                         (old, next) -> pair.bug == PairBug.QUEUES_KEEP_FINISHED_JOBS
                                 ? new GroupProgress.Position(next.offset(), next.metadata(), old.finished())
-                                : next));
+                                : keepingTried(name, partition, old, next)));
         writtenGroups.put(name, Map.copyOf(positions));
         own.disk.received.add(name);
         if (positions.isEmpty()) {
@@ -328,6 +328,21 @@ final class ModelSteps {
             own.disk.received.remove(name);
         }
         return true;
+    }
+
+    /**
+     * Until a cut has a group's first commit, the standby keeps its own offset, within the cut. Moving it back to the cut drops its metadata,
+     * by which the checks know an offset that the group has reached in this cluster.
+     */
+    private GroupProgress.Position keepingTried(
+            String group, TopicPartition partition, GroupProgress.Position old, GroupProgress.Position next) {
+        GroupProgress.Position ofPrimary =
+                own.other().disk.groups.getOrDefault(group, Map.of()).get(partition);
+        boolean isOwnOffset = old.metadata().equals("tried")
+                && next.offset() < old.offset()
+                && ofPrimary != null
+                && ofPrimary.offset() < next.offset();
+        return isOwnOffset ? new GroupProgress.Position(next.offset(), old.metadata(), next.finished()) : next;
     }
 
     private static List<TopicDefinition> definitions(ClusterImage image, List<String> names) {

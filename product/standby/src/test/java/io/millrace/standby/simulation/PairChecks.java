@@ -370,13 +370,22 @@ final class PairChecks {
                             && isChecked(written.partition(), written.origin())
                             && !visible.contains(written.entry()))
                     .findFirst();
-            if (missing.isPresent() && allowsPartial) {
+            if (missing.isPresent() && (allowsPartial || isPartialInOlderPrimary(cluster.other(), missing.get()))) {
                 excused.add(transaction);
             }
             PairInvariant.TRANSACTIONS_ARE_WHOLE.require(
                     missing.isEmpty() || excused.contains(transaction) || hasMixedHistories || !hasEpochs,
                     () -> cluster + " shows a transaction without " + missing.orElseThrow());
         }
+    }
+
+    /** Older disks can reopen a transaction without its later records. If the primary then commits it, an exact copy lacks them too. */
+    private boolean isPartialInOlderPrimary(ModelCluster primary, Written missing) {
+        List<Entry> shown = primary.disk.logs.values().stream()
+                .flatMap(log -> log.visible().stream())
+                .filter(entry -> entry.transaction() == missing.entry().transaction())
+                .toList();
+        return hasOlderPrimary && !shown.isEmpty() && !shown.contains(missing.entry());
     }
 
     private boolean isChecked(TopicPartition partition, String origin) {

@@ -1,6 +1,7 @@
 package io.millrace.standby.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs random histories of two clusters. {@code -Dpair.first=N -Dpair.seeds=1} repeats one. */
 class PairSimulationTest {
@@ -26,6 +28,17 @@ class PairSimulationTest {
                 throw new AssertionError("Seed " + seed + ": " + e + "\n" + String.join("\n", traceOfFailure(seed)), e);
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            longs = {
+                347_413, // an offset from a trial run in the standby is moved back to the cut
+                349_262, // a primary from older disks commits a transaction whose last record it has lost
+                350_200 // a standby from older disks has a writable topic from which the primary was promoted
+            })
+    void invariantsHoldForSeedsThatOnceFailed(long seed) {
+        assertThatCode(new PairSimulation(seed, PairBug.NONE, null)::run).doesNotThrowAnyException();
     }
 
     private static List<String> traceOfFailure(long seed) {

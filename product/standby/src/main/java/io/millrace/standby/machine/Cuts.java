@@ -258,10 +258,15 @@ final class Cuts {
         return at.storeNewer(
                 marked.stream()
                         .sorted()
-                        .filter(name -> !covered.contains(name) || isCovered(name, ends))
+                        .filter(name -> (!covered.contains(name) && !isHeld(name)) || isCovered(name, ends))
                         .<StateChange<?, ?>>map(StateParts.INCOMPLETE_COPIES::remove)
                         .toList(),
                 then);
+    }
+
+    /** A topic that a rewind could not truncate may have parts of transactions that it has removed from the others. */
+    private boolean isHeld(String name) {
+        return StandbyMarks.of(at.image(), name).role() == CopyMark.Role.HELD;
     }
 
     private boolean isCovered(String name, Map<TopicPartition, Long> ends) {

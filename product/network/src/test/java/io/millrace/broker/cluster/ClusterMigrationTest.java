@@ -144,9 +144,7 @@ class ClusterMigrationTest {
         for (Broker broker : present) {
             assertThat(broker.image().featureLevel()).isEqualTo(FeatureLevel.OLDEST);
         }
-        for (Broker broker : present) {
-            broker.kill();
-        }
+        killTogether(present);
 
         present.forEach(Broker::launch);
         for (Broker broker : present) {
@@ -218,6 +216,24 @@ class ClusterMigrationTest {
             assertThatThrownBy(() ->
                             ClusterMigration.deactivateSuperGroups(metadata, 0, Set.of(UserGroups.principal("new"))))
                     .hasMessageContaining("would get full access");
+        }
+    }
+
+    /** Copies all files at a quiet moment. A broker that confirmed an entry after its copy would rightly be refused as an older disk. */
+    private static void killTogether(List<Broker> running) throws Exception {
+        List<Path> copies = new ArrayList<>();
+        await().atMost(LIMIT).ignoreExceptions().untilAsserted(() -> {
+            copies.clear();
+            for (Broker broker : running) {
+                copies.add(broker.copyFiles());
+            }
+            for (int i = 0; i < running.size(); i++) {
+                assertThat(contents(copies.get(i))).isEqualTo(contents(running.get(i).data));
+            }
+        });
+        for (int i = 0; i < running.size(); i++) {
+            running.get(i).stop();
+            running.get(i).data = copies.get(i);
         }
     }
 

@@ -130,7 +130,13 @@ class PlaintextClusterTest {
 
         var joining = new FutureTask<>(() -> start(
                 "second",
-                Map.of("listen", "PLAINTEXT://127.0.0.1:" + port, "join", seed, "join.key.file", key.toString())));
+                Map.of(
+                        "listen",
+                        "PLAINTEXT://127.0.0.1:" + port + "," + WITH_LOGIN,
+                        "join",
+                        seed,
+                        "join.key.file",
+                        key.toString())));
         Thread.ofPlatform().daemon().start(joining);
         int answer = await().atMost(Duration.ofMinutes(1))
                 .ignoreExceptionsInstanceOf(ConnectException.class)

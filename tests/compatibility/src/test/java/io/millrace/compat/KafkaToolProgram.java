@@ -9,13 +9,12 @@ import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.PrintStream;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apache.kafka.common.utils.internals.Exit;
 
 /**
  * Runs the calls of {@link KafkaTool} one after another, until its standard input ends or a tool hangs. It reads the command and the input
@@ -24,9 +23,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 final class KafkaToolProgram {
     static final int TIMED_OUT = -1;
     private static final Duration LIMIT = Duration.ofMinutes(3);
-
-    /** The tools end the process and add shutdown hooks through this class, which the tests' version of Kafka has in another package. */
-    private static final String EXIT = "org.apache.kafka.common.utils.Exit";
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -54,25 +50,14 @@ final class KafkaToolProgram {
     }
 
     /** The streams are set only once, because loggers keep them. */
-    private void captureOutputAndExit() throws ReflectiveOperationException {
+    private void captureOutputAndExit() {
         System.setOut(new PrintStream(out, true, UTF_8));
         System.setErr(new PrintStream(err, true, UTF_8));
-        replace("setExitProcedure", "Procedure", (_, _, arguments) -> {
-            exitCodes.add((Integer) arguments[0]);
+        Exit.setExitProcedure((code, _) -> {
+            exitCodes.add(code);
             throw new Exited();
         });
-        replace(
-                "setShutdownHookAdder",
-                "ShutdownHookAdder",
-                (_, _, arguments) -> shutdownHooks.add((Runnable) arguments[1]));
-    }
-
-    private static void replace(String setter, String type, InvocationHandler handler)
-            throws ReflectiveOperationException {
-        var procedure = Class.forName(EXIT + "$" + type);
-        Class.forName(EXIT)
-                .getMethod(setter, procedure)
-                .invoke(null, Proxy.newProxyInstance(procedure.getClassLoader(), new Class<?>[] {procedure}, handler));
+        Exit.setShutdownHookAdder((_, hook) -> shutdownHooks.add(hook));
     }
 
     private int answer(ObjectInputStream calls, ObjectOutputStream results)

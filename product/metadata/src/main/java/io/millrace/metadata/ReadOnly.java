@@ -3,6 +3,7 @@ package io.millrace.metadata;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.StandbyLink;
+import java.util.Collection;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
@@ -88,16 +89,21 @@ public final class ReadOnly {
                 .map(link -> copiedGroup(link, group) + ", or read here with another group.");
     }
 
-    /** Returns the reason why clients cannot delete a group: the next cut would restore it. Below feature level 12, the director may be a client. */
-    public static Optional<String> groupDeletion(ClusterImage image, String group) {
+    /**
+     * Returns the reason why clients cannot delete a group: the next cut would restore it, or the new primary would keep it. Below feature level 12,
+     * the director may be a client.
+     *
+     * @param topics those in which the group has offsets
+     */
+    public static Optional<String> groupDeletion(ClusterImage image, String group, Collection<String> topics) {
         Optional<StandbyLink> link = StandbyMarks.link(image).filter(_ -> StandbyMarks.storesRoles(image));
         if (group.equals(SAVED_CUT_GROUP)) {
             return link.map(
                     _ -> "This standby stores its last cut in the group " + group + ". A promotion deletes it.");
         }
-        return link.filter(present -> image.state().has(StateParts.COPIED_GROUPS, group)
-                        || (present.included().isEmpty()
-                                && linkOfFormerPrimary(image).isPresent()))
+        return link.filter(_ -> image.state().has(StateParts.COPIED_GROUPS, group)
+                        || topics.stream()
+                                .anyMatch(topic -> group(image, group, topic).isPresent()))
                 .map(present -> copiedGroup(present, group) + '.');
     }
 

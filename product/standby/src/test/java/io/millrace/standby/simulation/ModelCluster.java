@@ -317,6 +317,20 @@ final class ModelCluster {
         return isAccepted;
     }
 
+    /** Returns false if the cluster refuses a client's deletion of the group. */
+    boolean deleteGroup(String group) {
+        List<String> topics = disk.groups.getOrDefault(group, Map.of()).keySet().stream()
+                .filter(_ -> pair.bug != PairBug.FORMER_PRIMARY_DELETES_GROUPS)
+                .map(TopicPartition::topic)
+                .toList();
+        boolean isAccepted = ReadOnly.groupDeletion(image(), group, topics).isEmpty();
+        if (isAccepted) {
+            disk.groups.remove(group);
+            disk.received.remove(group);
+        }
+        return isAccepted;
+    }
+
     void crash() {
         isUp = false;
         running.clear();

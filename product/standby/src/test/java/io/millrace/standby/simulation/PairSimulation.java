@@ -234,9 +234,10 @@ final class PairSimulation {
             tryOut(cluster, group, partition);
         } else if (random.nextInt(16) == 0 && cluster.link().isEmpty()) {
             commitForTheFirstTime(cluster, partition);
-        } else if (random.nextInt(12) == 0 && cluster.link().isEmpty()) {
-            cluster.disk.groups.remove(group);
-            cluster.disk.received.remove(group);
+        } else if (random.nextInt(cluster.role().kind() == PairRole.Kind.YIELDING ? 2 : 12) == 0) {
+            if ((hasEpochs || cluster.link().isEmpty()) && cluster.deleteGroup(group)) {
+                pair.trace(() -> cluster + " deletes the group " + group);
+            }
         } else {
             GroupProgress.Position position =
                     cluster.disk.groups.getOrDefault(group, Map.of()).get(partition);
@@ -278,8 +279,8 @@ final class PairSimulation {
             if (random.nextBoolean()) {
                 failOverAfterMoreRecords(primary, standby);
             }
-        } else if (ReadOnly.groupDeletion(primary.image(), group).isEmpty()) { // a switch may have begun meanwhile
-            primary.disk.groups.remove(group);
+        } else {
+            var _ = primary.deleteGroup(group); // a switch may have begun meanwhile
         }
     }
 

@@ -317,6 +317,35 @@ class StandbyGuardsIT {
         }
     }
 
+    /** The new primary would keep a group that is deleted after its last cut. */
+    @Test
+    void formerPrimaryOfSomeTopicsDeletesOnlyTheGroupsOfItsOtherTopics() {
+        try (var east = Region.single("some-groups-east");
+                var west = Region.single("some-groups-west");
+                Admin source = east.clients().admin()) {
+            var other = new TopicPartition("other", 0);
+            east.write(ORDERS.topic(), List.of("a"));
+            east.write(other.topic(), List.of("a"));
+            done(commit(source, "ann", 1));
+            done(source.alterShareGroupOffsets(QUEUES.getFirst(), Map.of(ORDERS, 0L))
+                    .all());
+            done(source.alterConsumerGroupOffsets("own", Map.of(other, new OffsetAndMetadata(1)))
+                    .all());
+            done(source.alterShareGroupOffsets("own-queue", Map.of(other, 0L)).all());
+            west.follow(east, "--topic", ORDERS.topic());
+            west.awaitCut();
+            west.millrace("standby", "promote", "--force").assertSucceeded();
+            east.awaitStatus("read-only");
+
+            assertGroupsCannotBeRemoved(source);
+            done(source.deleteConsumerGroups(List.of("own")).all());
+            done(source.deleteShareGroups(List.of("own-queue")).all());
+            assertThat(done(source.listGroups().all()))
+                    .extracting(GroupListing::groupId)
+                    .containsExactlyInAnyOrder("ann", QUEUES.getFirst());
+        }
+    }
+
     private static void assertQueueCannotBeCreatedAgain(Region standby) {
         assertThat(standby.millrace("queue", "create", QUEUES.getFirst(), "--topic", "orders")
                         .assertFailed()

@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.metadata.config.InvalidSettingsException;
 import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.server.settings.ListenerText;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -111,7 +112,7 @@ public final class KafkaClusterKeys {
     private void requireBrokerListenerFirst(BrokerConfig config) {
         String key = items(BROKER_LISTENER).isEmpty() ? BROKER_PROTOCOL : BROKER_LISTENER;
         List<String> names = items(BrokerConfigs.LISTENERS).stream()
-                .map(listener -> listener.replaceFirst("://.*", ""))
+                .map(ListenerText::name)
                 .filter(name -> !items("controller.listener.names").contains(name))
                 .toList();
         for (String name : items(key)) {
@@ -160,6 +161,6 @@ public final class KafkaClusterKeys {
     }
 
     private List<String> items(String key) {
-        return ListenerConfigParser.split(settings.getOrDefault(key, ""));
+        return ListenerText.items(settings.getOrDefault(key, ""));
     }
 }

@@ -10,13 +10,12 @@ import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import io.millrace.security.sasl.ConfiguredUsers;
 import io.millrace.security.sasl.SaslExchange;
 import io.millrace.server.settings.InsecureListenerException;
+import io.millrace.server.settings.ListenerText;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -36,19 +35,11 @@ final class ListenerConfigParser {
 
     private final Map<String, String> properties;
     private final Set<String> controllerNames;
-    /** From {@code listener.security.protocol.map}. */
-    private final Map<String, String> protocols = new HashMap<>();
 
     /** @param properties as the operator has set them, including Kafka's keys without effect */
     ListenerConfigParser(Map<String, String> properties) {
         this.properties = properties;
-        this.controllerNames = new HashSet<>(split(properties.getOrDefault(CONTROLLER_NAMES, "")));
-        for (String entry : split(properties.getOrDefault(BrokerTlsKeys.SECURITY_PROTOCOLS, ""))) {
-            int colon = entry.indexOf(':');
-            if (colon > 0) {
-                protocols.put(entry.substring(0, colon), entry.substring(colon + 1));
-            }
-        }
+        this.controllerNames = new HashSet<>(ListenerText.items(properties.getOrDefault(CONTROLLER_NAMES, "")));
     }
 
     /**
@@ -148,7 +139,7 @@ final class ListenerConfigParser {
 
     /** @param text HOST:PORT,... or null */
     static List<ListenerConfig> join(@Nullable String text) {
-        return split(text == null ? "" : text).stream()
+        return ListenerText.items(text == null ? "" : text).stream()
                 .map(ListenerConfigParser::joinAddress)
                 .toList();
     }
@@ -186,7 +177,7 @@ final class ListenerConfigParser {
 
     private SecurityProtocol protocol(ListenerConfig listener) {
         String protocol =
-                protocols.getOrDefault(listener.name(), listener.name()).toUpperCase(Locale.ROOT);
+                ListenerText.protocol(listener.name(), properties.getOrDefault(BrokerTlsKeys.SECURITY_PROTOCOLS, ""));
         return switch (protocol) {
             case "PLAINTEXT" -> SecurityProtocol.PLAINTEXT;
             case "SSL" -> SecurityProtocol.SSL;
@@ -212,8 +203,8 @@ final class ListenerConfigParser {
     private void requireKnownMechanisms(ListenerConfig listener) {
         Optional<String> mechanisms = setting(listener, BrokerSaslKeys.MECHANISMS);
         if (mechanisms.isPresent()
-                && (split(mechanisms.get()).isEmpty()
-                        || !SaslExchange.MECHANISMS.containsAll(split(mechanisms.get())))) {
+                && (ListenerText.items(mechanisms.get()).isEmpty()
+                        || !SaslExchange.MECHANISMS.containsAll(ListenerText.items(mechanisms.get())))) {
             throw new InvalidSettingsException(
                     "Invalid value " + mechanisms.get() + " for configuration " + BrokerSaslKeys.MECHANISMS
                             + ": supported are " + String.join(", ", SaslExchange.MECHANISMS),
@@ -276,12 +267,5 @@ final class ListenerConfigParser {
         } catch (UnknownHostException e) {
             throw invalid(key, listener, "the host name does not resolve");
         }
-    }
-
-    static List<String> split(String text) {
-        return Arrays.stream(text.split(","))
-                .map(String::trim)
-                .filter(item -> !item.isEmpty())
-                .toList();
     }
 }

@@ -3,7 +3,7 @@ package io.millrace.server.service;
 import io.millrace.metadata.config.InvalidSettingsException;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerTlsKeys;
-import java.util.Arrays;
+import io.millrace.server.settings.ListenerText;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,7 @@ final class KafkaImageListeners {
                     BrokerConfigs.ADVERTISED_LISTENERS);
         }
         return items(advertised)
-                .map(listener -> name(listener) + "://:" + port(listener))
+                .map(listener -> ListenerText.name(listener) + "://:" + port(listener))
                 .collect(Collectors.joining(","));
     }
 
@@ -69,7 +69,8 @@ final class KafkaImageListeners {
         settings.computeIfPresent(
                 BrokerConfigs.LISTENERS,
                 (_, listeners) -> items(listeners)
-                        .sorted(Comparator.comparing(listener -> !name(listener).equals(first)))
+                        .sorted(Comparator.comparing(
+                                listener -> !ListenerText.name(listener).equals(first)))
                         .collect(Collectors.joining(",")));
     }
 
@@ -81,25 +82,16 @@ final class KafkaImageListeners {
     /** The names of the listeners at which clients log in with SASL. */
     static List<String> withSasl(Map<String, String> settings) {
         return opened(settings)
-                .map(KafkaImageListeners::name)
-                .filter(name -> items(settings.getOrDefault(BrokerTlsKeys.SECURITY_PROTOCOLS, ""))
-                        .filter(entry -> entry.startsWith(name + ':'))
-                        .map(entry -> entry.substring(name.length() + 1))
-                        .findFirst()
-                        .orElse(name)
+                .map(ListenerText::name)
+                .filter(name -> ListenerText.protocol(name, settings.getOrDefault(BrokerTlsKeys.SECURITY_PROTOCOLS, ""))
                         .startsWith("SASL_"))
                 .toList();
     }
 
     private static Stream<String> opened(Map<String, String> settings) {
-        List<String> controllers =
-                items(settings.getOrDefault("controller.listener.names", "")).toList();
+        List<String> controllers = ListenerText.items(settings.getOrDefault("controller.listener.names", ""));
         return items(settings.getOrDefault(BrokerConfigs.LISTENERS, ""))
-                .filter(listener -> !controllers.contains(name(listener)));
-    }
-
-    private static String name(String listener) {
-        return listener.replaceFirst("://.*", "");
+                .filter(listener -> !controllers.contains(ListenerText.name(listener)));
     }
 
     private static String port(String listener) {
@@ -107,6 +99,6 @@ final class KafkaImageListeners {
     }
 
     private static Stream<String> items(String list) {
-        return Arrays.stream(list.split(",")).map(String::strip).filter(item -> !item.isEmpty());
+        return ListenerText.items(list).stream();
     }
 }

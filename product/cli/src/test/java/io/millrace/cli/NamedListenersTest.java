@@ -56,6 +56,17 @@ class NamedListenersTest {
     }
 
     @Test
+    void addPrintsTheAddressOfTheFirstListenerWhicheverItHasAsked() throws IOException {
+        try (var first = start("first", BOTH, Map.of())) {
+            var outside = new InProcessCommands("--timeout 60 --bootstrap 127.0.0.1:"
+                    + first.addresses().get("EXTERNAL").getPort());
+            assertThat(outside.run("cluster add"))
+                    .contains("--join 127.0.0.1:"
+                            + first.addresses().get("INTERNAL").getPort() + ' ');
+        }
+    }
+
+    @Test
     void doctorNamesAMissingListenerInsteadOfAdvisingAnUncleanElection() throws IOException {
         try (var first = start("first", BOTH, Map.of())) {
             var join = Map.of("join", InProcessCommands.address(first));

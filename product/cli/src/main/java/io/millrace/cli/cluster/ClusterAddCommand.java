@@ -3,16 +3,17 @@ package io.millrace.cli.cluster;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
 import io.millrace.client.ResourceReader;
-import io.millrace.metadata.BrokerRegistration.Endpoint;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine.Command;
 
@@ -30,27 +31,41 @@ final class ClusterAddCommand extends AdminCommand {
     @Override
     protected void run(Admin admin) {
         Collection<Node> brokers = await(admin.describeCluster().nodes());
-        SecurityProtocol protocol = client.securityProtocol();
-        boolean tls = Endpoint.isTls(protocol);
-        Optional<Config> config = config(admin, brokers);
-        SecuritySettings settings = config.map(SecuritySettings::of).orElse(SecuritySettings.UNKNOWN);
-        NewListeners listeners = config.map(NewListeners::of).orElse(new NewListeners(List.of(protocol.name()), ""));
-        String command = startCommand(brokers, tls) + listeners.options() + settings.options();
-        printTextOrJson(
-                instructions(command, brokers, tls, listeners) + listeners.notes() + settings.notes(),
-                JsonText.object("command", command));
-        if (json) {
-            (listeners.notes() + settings.notes()).lines().forEach(this::warn);
+        try {
+            Config config = new ResourceReader(admin)
+                    .brokerConfig(brokers.iterator().next().id());
+            List<QuorumInfo.Node> voters = runningVotersFirst(admin, brokers);
+            printCommand(
+                    voters.stream().map(ClusterAddCommand::atFirstListener).toList(),
+                    NewListeners.of(voters.getFirst().endpoints(), config),
+                    SecuritySettings.of(config));
+        } catch (ClusterAuthorizationException _) {
+            printCommand(
+                    brokers, new NewListeners(List.of(client.securityProtocol().name()), ""), SecuritySettings.UNKNOWN);
         }
     }
 
-    /** Empty without the permission to read it. */
-    private static Optional<Config> config(Admin admin, Collection<Node> brokers) {
-        try {
-            return Optional.of(new ResourceReader(admin)
-                    .brokerConfig(brokers.iterator().next().id()));
-        } catch (ClusterAuthorizationException _) {
-            return Optional.empty();
+    /** Only the description of the quorum has the addresses of other listeners than the one that this command has asked. */
+    private static List<QuorumInfo.Node> runningVotersFirst(Admin admin, Collection<Node> running) {
+        Set<Integer> ids = running.stream().map(Node::id).collect(Collectors.toSet());
+        return await(admin.describeMetadataQuorum().quorumInfo()).nodes().values().stream()
+                .sorted(Comparator.comparing((QuorumInfo.Node voter) -> !ids.contains(voter.nodeId()))
+                        .thenComparingInt(QuorumInfo.Node::nodeId))
+                .toList();
+    }
+
+    private static Node atFirstListener(QuorumInfo.Node voter) {
+        RaftVoterEndpoint first = voter.endpoints().getFirst();
+        return new Node(voter.nodeId(), first.host(), first.port());
+    }
+
+    private void printCommand(Collection<Node> brokers, NewListeners listeners, SecuritySettings settings) {
+        boolean tls = listeners.beginsWithTls();
+        String command = startCommand(brokers, tls) + listeners.options() + settings.options();
+        printTextOrJson(
+                instructions(command, brokers, tls, listeners) + settings.notes(), JsonText.object("command", command));
+        if (json) {
+            settings.notes().lines().forEach(this::warn);
         }
     }
 

@@ -1,14 +1,16 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.BrokerRegistration.Endpoint;
+import io.millrace.metadata.config.keys.BrokerTlsKeys;
+import io.millrace.server.settings.ListenerText;
 import io.millrace.system.UntrustedText;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
@@ -17,19 +19,22 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
  * @param protocolMap empty if each name is that of a protocol
  */
 record NewListeners(List<String> names, String protocolMap) {
-    private static final String PROTOCOL_MAP = "listener.security.protocol.map";
+    private static final String PROTOCOL_MAP = BrokerTlsKeys.SECURITY_PROTOCOLS;
 
-    static NewListeners of(Config broker) {
-        List<String> names = Stream.of(value(broker, BrokerConfigs.LISTENERS).split(",", -1))
-                .map(listener -> listener.contains("://")
-                        ? listener.replaceFirst("://.*", "").strip()
-                        : SecurityProtocol.PLAINTEXT.name())
-                .toList();
-        return new NewListeners(names, SecurityProtocol.names().containsAll(names) ? "" : value(broker, PROTOCOL_MAP));
+    /** @param endpoints those of a running broker, in the order of its listeners */
+    static NewListeners of(List<RaftVoterEndpoint> endpoints, Config broker) {
+        List<String> names = endpoints.stream().map(RaftVoterEndpoint::listener).toList();
+        return new NewListeners(
+                names,
+                Optional.ofNullable(broker.get(PROTOCOL_MAP))
+                        .map(ConfigEntry::value)
+                        .filter(_ -> !SecurityProtocol.names().containsAll(names))
+                        .orElse(""));
     }
 
-    private static String value(Config broker, String key) {
-        return Optional.ofNullable(broker.get(key)).map(ConfigEntry::value).orElse("");
+    /** Whether the first listener has TLS. Brokers connect to each other at that one. */
+    boolean beginsWithTls() {
+        return Endpoint.isTls(SecurityProtocol.forName(ListenerText.protocol(names.getFirst(), protocolMap)));
     }
 
     /** For {@code millrace start}, each after a space. */
@@ -46,12 +51,5 @@ record NewListeners(List<String> names, String protocolMap) {
                 .mapToObj(index -> UntrustedText.shellWord(names.get(index)) + "://" + host + ":PORT"
                         + (index == 0 ? "" : index + 1))
                 .collect(Collectors.joining(","));
-    }
-
-    String notes() {
-        return names.size() == 1
-                ? ""
-                : "Brokers connect to each other at their first listener. If this command has asked another one, run it again with the"
-                        + " address of " + UntrustedText.shellWord(names.getFirst()) + " in --bootstrap.\n";
     }
 }

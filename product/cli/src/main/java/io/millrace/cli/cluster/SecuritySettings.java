@@ -19,12 +19,10 @@ import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
  * @param notes lines that say what the operator has to add
  */
 record SecuritySettings(String options, String notes) {
-    static final SecuritySettings NONE = new SecuritySettings("", "");
-
     static final SecuritySettings UNKNOWN = new SecuritySettings(
             "",
             "You may not read the brokers' configuration, so the command lacks their listeners' names and their ssl.* and sasl.* settings. Add them, such as"
-                    + " --set ssl.keystore.location=FILE for a certificate of your own authority.\n");
+                    + " --set ssl.keystore.location=FILE for a certificate of your own authority. --join needs the address of a broker's first listener.\n");
 
     private static final Pattern KEYS = Pattern.compile(
             "(listener\\.name\\..+\\.)?(ssl|sasl|oidc|delegation\\.token)\\..+|super\\.users|allow\\.everyone\\.if\\.no\\.acl\\.found");

@@ -144,7 +144,7 @@ class ClusterCommandsTest {
                 .isEqualTo(
                         " --set listener.name.ssl.ssl.client.auth=required --set ssl.keystore.location='/etc/my tls/broker.p12'");
         assertThat(settings.notes()).contains("from the same authority", "--config FILE", ": ssl.keystore.password.");
-        assertThat(SecuritySettings.of(new Config(List.of()))).isEqualTo(SecuritySettings.NONE);
+        assertThat(SecuritySettings.of(new Config(List.of()))).isEqualTo(new SecuritySettings("", ""));
     }
 
     private static ConfigEntry entry(String key, @Nullable String value, ConfigSource source) {

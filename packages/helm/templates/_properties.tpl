@@ -18,6 +18,7 @@ http.listen=0.0.0.0:8082
 {{- end }}
 metrics.listen=0.0.0.0:9464
 # Probes and Prometheus read that port without TLS.
+{{- /* A pod of 1.2 that restarts during an upgrade reads this file too, and does not know metrics.insecure. */}}
 insecure=true
 {{- if .Values.tls.secretName }}
 ssl.keystore.location=/etc/millrace/tls/tls-combined.pem

@@ -191,12 +191,23 @@ final class KeycloakIT {
     }
 
     private void seesOnly(Browser browser, String own, String other) {
-        browser.open(console + "#/messages/" + other + ".orders");
+        openBetweenRenewals(browser, "#/messages/" + other + ".orders");
         browser.awaitText("Ask an administrator for an ACL");
         assertThat(text(browser)).doesNotContain(other + " secret");
-        browser.open(console + "#/topics");
+        openBetweenRenewals(browser, "#/topics");
         browser.awaitText(own + ".orders");
         assertThat(text(browser)).doesNotContain(other + ".orders");
+    }
+
+    /**
+     * The realm's tokens last ten seconds, and a refresh token works once. A page that is unloaded during a renewal would lose the next one, so this
+     * takes the lock of the renewals first.
+     */
+    private void openBetweenRenewals(Browser browser, String page) {
+        browser.evaluate("""
+                new Promise(held => navigator.locks.request(
+                    `millrace.renewal:${location.pathname}`, () => new Promise(() => held(true))))""");
+        browser.open(console + page);
     }
 
     private static String text(Browser browser) {

@@ -10,9 +10,9 @@ public enum ClientFailure {
     CORRUPT_RECORDS(RuntimeException.class, " corrupt "),
     EXPIRED_RECORDS(TimeoutException.class, "^Expiring \\d+ record|^Failed to allocate "),
     BESIDE_INVALID_RECORD(KafkaException.class, "because it was part of a batch which had"),
+    CLOSED_BY_FORCE(KafkaException.class, "^Producer is closed forcefully"),
     NO_LEADER(TimeoutException.class, "listOffsets\\(api=METADATA\\)"),
-    UNKNOWN_PARTITION(TimeoutException.class, "^Partition "),
-    UNKNOWN_TOPIC(TimeoutException.class, "^Topic .* not present in metadata");
+    UNKNOWN_PARTITION(TimeoutException.class, "^Partition ");
 
     private final Class<? extends Exception> type;
     private final Pattern text;

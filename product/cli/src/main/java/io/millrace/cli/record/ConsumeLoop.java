@@ -132,6 +132,7 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
                 emptyPolls = records.isEmpty() ? emptyPolls + 1 : 0;
                 deliver(records);
                 if (!destination.flush()) {
+                    commit();
                     return false;
                 }
                 notePositions();
@@ -466,8 +467,11 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
 
     /** Commits printed records after the output was flushed, so that a crash may repeat records but never skips one. */
     private void commit() {
-        if (selection.inGroup() && !printed.isEmpty() && destination.flush() && destination.allowsCommits()) {
-            consumer.commitSync(printed);
+        if (selection.inGroup() && !printed.isEmpty()) {
+            Map<TopicPartition, OffsetAndMetadata> delivered = destination.delivered(printed);
+            if (!delivered.isEmpty()) {
+                consumer.commitSync(delivered);
+            }
         }
         printed.clear();
     }

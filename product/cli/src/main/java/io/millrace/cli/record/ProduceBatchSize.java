@@ -58,7 +58,8 @@ final class ProduceBatchSize {
                 topicLimit.get().orElse(USUAL_BYTES));
     }
 
-    private static OptionalInt topicLimit(ClientOptions client, String topic) {
+    /** Empty if the topic does not exist, or the user may not describe its configuration. */
+    static OptionalInt topicLimit(ClientOptions client, String topic) {
         try (Admin admin = client.admin()) {
             ConfigEntry limit = new ResourceReader(admin).topicConfig(topic).get(TopicConfig.MAX_MESSAGE_BYTES_CONFIG);
             return limit == null || limit.value() == null

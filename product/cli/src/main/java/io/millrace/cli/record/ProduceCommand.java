@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
         name = "produce",
         header = "Send lines, a JSON array or CSV from stdin or a file to a topic.",
         description =
-                "Stops when the broker rejects a record, and names the last later one that was written. Prints a summary to stderr.",
+                "Stops when a record fails, and lists the records that were not written. Prints a summary to stderr.",
         footer = """
             Lines end with LF or CRLF. UTF-16 input with a byte-order mark is converted to
             UTF-8; other bytes are sent as they are. Input in gzip or zstd is decompressed.
@@ -60,7 +60,7 @@ import picocli.CommandLine.Parameters;
                 millrace produce orders --format json\
             """)
 public final class ProduceCommand extends CliCommand {
-    /** Far above a usual message.max.bytes. The broker itself rejects records that are too large for it. */
+    /** Far above a usual message.max.bytes. */
     private static final int MAX_RECORD_BYTES = 64 << 20;
 
     @Mixin
@@ -182,6 +182,7 @@ public final class ProduceCommand extends CliCommand {
         boolean hasPartitioner = placement.partitioner != null;
         var copiedKeys = new CopiedKeys(client, topic, dump.orElse(null), placement.keepsPartitions);
         placement.copyFrom(() -> dump.map(DumpFile::sample));
+        var sizes = new RecordSizeCheck(client, compression);
         var warned = new AtomicBoolean();
         var hasDeleted = new AtomicBoolean();
         return (parsed, isCopy, producer) -> {
@@ -191,6 +192,7 @@ public final class ProduceCommand extends CliCommand {
                 hasDeleted.set(true);
             }
             timestamps.check(parsed.timestamp(), producer);
+            sizes.check(parsed, producer);
             boolean isKeyedCopy = isCopy && parsed.key() != null;
             if (isKeyedCopy && parsed.partition() != null) {
                 copiedKeys.check(producer);

@@ -24,6 +24,8 @@ import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * JVM's shutdown thread may interrupt. An acknowledgement does not take this object's lock, because the two threads would compete for it at each record.
  */
 final class ProduceRun {
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+    /** For the records in flight when a signal stops the command. */
+    static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final String topic;
     private final RecordPreparation preparation;
@@ -43,10 +46,7 @@ final class ProduceRun {
 
     private final AcknowledgedRecords acknowledged = new AcknowledgedRecords();
     private final SendBacklog backlog = new SendBacklog(System::nanoTime);
-    private final EarliestFailure failure = new EarliestFailure();
-
-    /** For the command's thread. */
-    private long sentRecords;
+    private final SendLedger ledger = new SendLedger();
 
     private volatile boolean interrupted;
     /** Whether a stop now may leave out records. The writer of a pipe may have been stopped too. Someone who types may end with Ctrl-C. */
@@ -60,13 +60,17 @@ final class ProduceRun {
 
     /** Receives the answer to one record. */
     private final class SentRecord implements Callback {
-        private final long position = sentRecords;
+        private final SendLedger.Entry entry;
         private final InputPlace place;
         private final int size;
         private final int weight;
         private volatile boolean isAnswered;
 
         SentRecord(ProducerRecord<byte[], byte[]> next, InputPlace place) {
+            this.entry = ledger.begin(
+                    place.element() == 0
+                            ? new SendLedger.Place("line ", place.line())
+                            : new SendLedger.Place("element ", place.element()));
             this.place = place;
             this.size = SendBacklog.size(next.key()) + SendBacklog.size(next.value());
             this.weight = SendBacklog.weight(next);
@@ -77,9 +81,6 @@ final class ProduceRun {
             backlog.answered(weight);
             if (error == null && metadata != null) {
                 acknowledged.add(metadata, size);
-                failure.written(position, place::subject);
-            } else if (error != null && ClientFailure.BESIDE_INVALID_RECORD.matches(error)) {
-                failure.besideInvalid(position, place.subject());
             } else {
                 failAt(this, error == null ? new IllegalStateException("no metadata") : error);
             }
@@ -103,10 +104,13 @@ final class ProduceRun {
         sender = Thread.currentThread();
         expectsInput = input.isFile() || !Terminal.isStdinTerminal();
 
+        long sentRecords = 0;
         while (!isStopped()) {
             ProducerRecord<byte[], byte[]> next = readNext(producer, reader, parser);
-            if (interrupted) {
-                break; // Ctrl-C also stops the writer of a pipe, which ends the input in the middle of a record
+            // A read can take long. Ctrl-C also stops the writer of a pipe, which ends the input in the middle of a
+            // record.
+            if (isStopped()) {
+                break;
             }
             if (next == null) {
                 expectsInput &= input.isPipe();
@@ -134,7 +138,7 @@ final class ProduceRun {
         synchronized (this) {
             if (blocked != null && !blocked.isAnswered) {
                 InputPlace place = blocked.place;
-                failure.add(blocked.position, () -> stoppedBeforeResponse(place));
+                ledger.notWritten(blocked.entry, () -> stoppedBeforeResponse(place));
             }
         }
     }
@@ -159,13 +163,11 @@ final class ProduceRun {
     /** The failure that comes first in the input, or null. */
     @Nullable
     CliException failure() {
-        if (failure.isPresent() || !interrupted || !expectsInput) {
-            return failure.get();
+        if (ledger.hasFailure() || !interrupted || !expectsInput) {
+            return ledger.failure().orElse(null);
         }
-        return CliException.failed(String.format(
-                Locale.ROOT,
-                "The command was stopped, so it may have left out a part of its input. It has written the first %,d records.",
-                acknowledged.totals().records()));
+        return CliException.failed(
+                "The command was stopped, so it may have left out a part of its input.\n" + ledger.extent());
     }
 
     boolean wasInterrupted() {
@@ -173,7 +175,7 @@ final class ProduceRun {
     }
 
     private boolean isStopped() {
-        return failure.isPresent() || interrupted;
+        return ledger.hasFailure() || interrupted;
     }
 
     /** Returns null at the end of the input, and after an invalid item. */
@@ -207,7 +209,7 @@ final class ProduceRun {
         String before = records > 1
                 ? String.format(Locale.ROOT, "The %,d records before it were", records)
                 : records == 1 ? "The record before it was" : "Nothing was";
-        failure.add(sentRecords, () -> CliException.usage(message + ". " + before + " sent.", cause));
+        ledger.inputFailed(() -> CliException.usage(message + ". " + before + " sent.", cause));
     }
 
     private void flush(Producer<byte[], byte[]> producer) {
@@ -223,7 +225,7 @@ final class ProduceRun {
         try {
             var _ = producer.send(preparation.prepare(next, isCopy, producer), sent);
         } catch (RuntimeException e) {
-            failure.add(sent.position, () -> interrupted ? stoppedBeforeResponse(place) : explain(e, place));
+            ledger.notWritten(sent.entry, () -> interrupted ? stoppedBeforeResponse(place) : explain(e, place));
         }
         setBlocked(null);
         var _ = Thread.interrupted(); // clears an interrupt, which was meant for this call only
@@ -235,12 +237,12 @@ final class ProduceRun {
     }
 
     private synchronized void failAt(SentRecord sent, Exception cause) {
-        boolean wasAccepted = !sent.equals(blocked);
-        failure.add(
-                sent.position,
-                () -> wasAccepted && !EarliestFailure.isRefusal(cause)
-                        ? EarliestFailure.unacknowledged(sent.place.subject(), cause)
-                        : explain(cause, sent.place));
+        // The producer reports a record that it does not accept on the sender's thread.
+        if (Thread.currentThread().equals(sender) && sent.equals(blocked)) {
+            ledger.notWritten(sent.entry, () -> explain(cause, sent.place));
+        } else {
+            ledger.answered(sent.entry, sent.place.subject(), cause, () -> explain(cause, sent.place));
+        }
     }
 
     private static CliException stoppedBeforeResponse(InputPlace place) {
@@ -257,7 +259,8 @@ final class ProduceRun {
                             + "' lacks its partition. Add partitions with 'millrace topic alter TOPIC --partitions N', or leave the partition out.",
                     cause);
         }
-        if (ClientFailure.UNKNOWN_TOPIC.matches(cause)) {
+        // The producer has the same message for a broker that does not answer, but then no such cause.
+        if (cause instanceof TimeoutException && cause.getCause() instanceof UnknownTopicOrPartitionException) {
             return CliException.topicNotFound(topic);
         }
         CliException explained = CommandErrors.explain(cause);

@@ -2,18 +2,25 @@ package io.millrace.cli.record;
 
 import io.millrace.cli.print.RecordFormatter;
 import java.io.PrintWriter;
+import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 
 /** Receives the records that {@link ConsumeLoop} selects. */
 interface RecordDestination {
     void accept(ConsumerRecord<byte[], byte[]> next);
 
-    /** Delivers all accepted records. Returns false if that failed, so that their offsets must not be committed. */
+    /** Delivers all accepted records. Returns false if that failed. */
     boolean flush();
 
-    /** Returns false for a dry run. */
-    default boolean allowsCommits() {
-        return true;
+    /**
+     * Delivers all accepted records, and returns the offsets that a group may commit.
+     *
+     * @param accepted the offsets after the accepted records
+     */
+    default Map<TopicPartition, OffsetAndMetadata> delivered(Map<TopicPartition, OffsetAndMetadata> accepted) {
+        return flush() ? accepted : Map.of();
     }
 
     /** Gives each record to two destinations. */
@@ -31,8 +38,8 @@ interface RecordDestination {
         }
 
         @Override
-        public boolean allowsCommits() {
-            return first.allowsCommits() && second.allowsCommits();
+        public Map<TopicPartition, OffsetAndMetadata> delivered(Map<TopicPartition, OffsetAndMetadata> accepted) {
+            return first.delivered(second.delivered(accepted));
         }
     }
 

@@ -23,8 +23,10 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -118,6 +120,8 @@ public final class ReplayCommand extends ResultCommand {
     @Option(names = "--dry-run", description = "Only count the records.")
     boolean dryRun;
 
+    private OptionalInt printedExitCode = OptionalInt.empty();
+
     @Override
     public Integer call() {
         client.configureLogging();
@@ -159,35 +163,57 @@ public final class ReplayCommand extends ResultCommand {
                 throw CliException.topicNotFound(target);
             }
             placement.copyFrom(() -> Optional.of(LatestKeys.read(client, consumer.partitionsFor(topic))));
-            signal.onSignal(consumer::wakeup);
+            var sizes = new RecordSizeCheck(client, "none");
             var run = new ReplayRun(
                     producer,
-                    (copy, original) -> placement.placeCopy(copy, original, producer, client),
+                    (copy, original) -> {
+                        sizes.check(copy, producer);
+                        return placement.placeCopy(copy, original, producer, client);
+                    },
                     placement.keepsPartitions,
                     target,
                     dropped,
                     dryRun,
                     progress);
+            signal.onSignal(() -> {
+                // This thread prints the result, because the command's thread may wait for a broker that does not
+                // answer.
+                consumer.wakeup();
+                run.stop();
+                var _ = printOutcome(run, false, progress);
+            });
             boolean complete;
             try {
                 complete = send(consumer, config, selection, show ? shown(run, decoding) : run);
-            } catch (CliException e) {
+            } catch (CliException | KafkaException e) {
                 producer.flush();
-                progress.erase();
-                if (run.sent() > 0) {
-                    report(run, false);
+                if (run.sent() > 0 || run.failure().isPresent()) {
+                    var _ = printOutcome(run, false, progress);
                 }
                 throw e;
             }
-            progress.erase();
-            report(run, complete);
+            int exitCode = printOutcome(run, complete, progress);
             if (run.sent() > 0) {
                 dropped.unused().forEach(name -> warn("--drop-header " + name + " has removed no header."));
             }
-            return run.failure()
-                    .map(failure -> FailureOutput.print(FullDiskDetection.explain(failure, client), commandLine()))
-                    .orElse(complete ? ExitCode.DONE : ExitCode.FAILED);
+            return exitCode;
         }
+    }
+
+    /** Prints at most once, and returns the exit code. */
+    private synchronized int printOutcome(ReplayRun run, boolean complete, ProgressLine progress) {
+        if (printedExitCode.isEmpty()) {
+            Optional<CliException> failure = run.failure();
+            progress.erase();
+            report(run, complete);
+            if (failure.isEmpty() && !complete && !dryRun) {
+                warn(run.extent());
+            }
+            printedExitCode = OptionalInt.of(failure.map(cause -> FailureOutput.print(
+                            run.isStopped() ? cause : FullDiskDetection.explain(cause, client), commandLine()))
+                    .orElse(complete ? ExitCode.DONE : ExitCode.FAILED));
+        }
+        return printedExitCode.getAsInt();
     }
 
     /** Returns false if the command was stopped, or a record has failed. */

@@ -89,8 +89,41 @@ class ProduceFilesTest {
                         ExitCode.FAILED,
                         "produce needs-keys --format json --timeout 60 -X linger.ms=20000 -X request.timeout.ms=30000 --file "
                                 + file))
-                .contains("Line 3 was not written", "without key", "Line 1 is the first one that was not written");
+                .contains("Line 3 was not written", "without key", "Not written: line 1 to line 3.");
         assertThat(consumed("needs-keys", "")).isEmpty();
+    }
+
+    /** Kafka's producer never separates a short record from an oversized one of its batch. */
+    @Test
+    void stopsBeforeAnOversizedLineAndNamesTheLimitThatAcceptsIt() throws IOException {
+        Path file = Files.write(directory.resolve("oversized.txt"), List.of("0", "1" + "x".repeat(30_000), "2"));
+        cluster.run("topic create oversized --config max.message.bytes=20000");
+        String produce = "produce oversized --timeout 60 --file " + file;
+
+        assertThat(cluster.run(ExitCode.FAILED, produce))
+                .contains("Line 2 was not written", "accepts 20000", "max.message.bytes=30073");
+        assertStoredInOrder("oversized", 1);
+
+        cluster.run("topic create just-enough --config max.message.bytes=30073");
+        Files.write(file, List.of("0" + "x".repeat(30_000)));
+        cluster.run(produce.replace("produce oversized", "produce just-enough"));
+        assertStoredInOrder("just-enough", 1);
+    }
+
+    @Test
+    void replayOfAGroupContinuesAtAnOversizedRecordWithoutRepeatingAny() throws IOException {
+        Path file = Files.write(directory.resolve("five.txt"), List.of("0", "1", "2" + "x".repeat(30_000), "3", "4"));
+        cluster.run("topic create five --partitions 1");
+        cluster.run("produce five --file " + file);
+        cluster.run("topic create five-copy --partitions 1 --config max.message.bytes=20000");
+        String replay = "replay five --into five-copy --group five --timeout 60";
+
+        assertThat(cluster.run(ExitCode.FAILED, replay)).contains("Sent 2 records", "five-0@2 was not sent");
+        assertThat(cluster.run(ExitCode.FAILED, replay)).contains("Sent 0 records", "five-0@2 was not sent");
+        cluster.run("config set --topic five-copy max.message.bytes=40000");
+        cluster.run(replay);
+
+        assertStoredInOrder("five-copy", 5);
     }
 
     private void assertStoredInOrder(String topic, int count) {

@@ -22,6 +22,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,16 +95,59 @@ class ProduceRunTest {
     }
 
     @Test
-    void namesTheLastLineThatWasWrittenAfterARefusedOne() throws IOException {
+    void doesNotTakeASilentBrokerForAMissingTopic() throws IOException {
+        producer.sendException = new TimeoutException("Topic t not present in metadata after 10000 ms.");
+        send("a\n");
+
+        assertThat(run.failure()).hasMessageStartingWith("Line 1 was not written: No response from the broker");
+    }
+
+    @Test
+    void namesATopicThatTheBrokerDoesNotKnow() throws IOException {
+        producer.sendException = new TimeoutException(
+                "Topic t not present in metadata after 10000 ms.", new UnknownTopicOrPartitionException());
+        send("a\n");
+
+        assertThat(run.failure()).hasMessageStartingWith("Topic 't' does not exist");
+    }
+
+    @Test
+    void listsEveryLineThatFailedAmongWrittenOnes() throws IOException {
         beforeFlush = () -> {
             producer.completeNext();
             producer.errorNext(new RecordTooLargeException("too large"));
+            producer.completeNext();
+            producer.errorNext(new RecordTooLargeException("too large"));
+            producer.errorNext(new RecordTooLargeException("too large"));
+            producer.errorNext(new TimeoutException("expired"));
         };
-        send("a\nb\nc\nd\n");
+        send("a\nb\nc\nd\ne\nf\ng\n");
 
         assertThat(run.failure())
                 .hasMessageStartingWith("Line 2 was not written")
-                .hasMessageEndingWith("2 of them were written. Line 4 is the last one that was written.");
+                .hasMessageEndingWith("""
+
+                Not written: line 2, line 4 to line 5.
+                May or may not be in the topic: line 6.
+                The command has written all other records up to line 7, and has sent no further ones.""");
+    }
+
+    @Test
+    void sendsNoLineThatArrivesAfterAFailure() throws IOException {
+        var late = new ByteArrayInputStream("later\n".getBytes(UTF_8)) {
+            @Override
+            public synchronized int read(byte[] bytes, int offset, int length) {
+                producer.errorNext(new RecordTooLargeException("too large"));
+                return super.read(bytes, offset, length);
+            }
+        };
+        var input = new ProduceInput(
+                new SequenceInputStream(new ByteArrayInputStream("first\n".getBytes(UTF_8)), late), 0, false, true);
+
+        run.sendAll(producer, new LineReader(input, Integer.MAX_VALUE), line -> new ProducerRecord<>("t", line), input);
+
+        assertThat(callbacks).hasSize(1);
+        assertThat(run.failure()).hasMessageStartingWith("Line 1 was not written");
     }
 
     @Test
@@ -149,7 +193,7 @@ class ProduceRunTest {
         run.sendAll(producer, new LineReader(input, Integer.MAX_VALUE), line -> new ProducerRecord<>("t", line), input);
 
         assertThat(callbacks).hasSize(1);
-        assertThat(run.failure()).hasMessageContaining("may have left out a part of its input");
+        assertThat(run.failure()).hasMessageContainingAll("may have left out a part of its input", "up to line 1,");
     }
 
     @Test

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A group coordinator that follows the metadata of a cluster with two brokers. */
 class GroupCoordinatorElectionsTest {
-    private static final GroupClient CLIENT = new GroupClient((short) 1, "test-client", "/127.0.0.1", _ -> true);
+    private static final GroupClient CLIENT = new GroupClient((short) 1, "test-client", "/127.0.0.1", _ -> true, false);
     private static final int PARTITIONS_MAX = 5;
 
     private BrokerFixture broker;

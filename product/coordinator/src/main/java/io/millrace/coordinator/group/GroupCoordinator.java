@@ -150,11 +150,13 @@ public interface GroupCoordinator extends ShardElectionListener, AutoCloseable {
      * @param apiVersion version of the request, on which the rules of the protocol depend
      * @param clientHost a slash and the IP address, as Kafka shows it
      * @param visibleTopics the topics that the client may see. Its regular expressions match no others
+     * @param isBroker whether it is a broker of this cluster, such as the one that copies groups to a standby
      */
-    record GroupClient(short apiVersion, String clientId, String clientHost, Predicate<String> visibleTopics) {
+    record GroupClient(
+            short apiVersion, String clientId, String clientHost, Predicate<String> visibleTopics, boolean isBroker) {
         /** A client for requests without regular expressions. It sees no topics. */
         public GroupClient(short apiVersion, String clientId, String clientHost) {
-            this(apiVersion, clientId, clientHost, _ -> false);
+            this(apiVersion, clientId, clientHost, _ -> false, false);
         }
     }
 

@@ -68,7 +68,7 @@ final class ConsumerTranscript {
                 .setTopicPartitions(ownedPartitions(epoch == 0 ? "" : options.get("owned"), member));
         short version = Short.parseShort(options.getOrDefault("v", "1"));
         var _ = coordinator
-                .consumerGroupHeartbeat(new GroupClient(version, client, "/127.0.0.1", _ -> true), request)
+                .consumerGroupHeartbeat(new GroupClient(version, client, "/127.0.0.1", _ -> true, false), request)
                 .thenAccept(response -> responses.accept(client + " consumer-heartbeat", describe(member, response)));
     }
 

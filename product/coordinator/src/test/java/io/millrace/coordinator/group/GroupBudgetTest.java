@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupBudgetTest {
-    private static final GroupClient CLIENT = new GroupClient((short) 3, "client", "/127.0.0.1", _ -> true);
+    private static final GroupClient CLIENT = new GroupClient((short) 3, "client", "/127.0.0.1", _ -> true, false);
     private static final int SHARDS = GroupConfig.DEFAULTS.offsetsTopicPartitions();
     private static final int ATTEMPTS_MAX = 1_000;
 

@@ -4,10 +4,12 @@ import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.Futures;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.coordinator.group.record.ShareStateTopic;
+import io.millrace.coordinator.group.share.ShareGroupPartitions;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareStateRequest;
 import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ReadOnly;
 import io.millrace.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,15 +56,36 @@ public record AlterShareGroupOffsetsHandler(ShareGroupOffsets offsets)
             return CompletableFuture.completedFuture(
                     error(Errors.POLICY_VIOLATION).setErrorMessage(refusal.get()));
         }
-        return offsets.groups()
-                .changeSharePartitions(groupId, known, Set.of())
-                .thenCompose(changed -> changed.error() == Errors.NONE || known.isEmpty()
+        return addPartitions(image, groupId, known)
+                .thenCompose(failure -> failure == Errors.NONE || known.isEmpty()
                         ? Futures.collect(request.topics().stream()
                                         .map(topic ->
                                                 alter(groupId, image.topics().get(topic.topicName()), topic))
                                         .toList())
                                 .thenApply(AlterShareGroupOffsetsHandler::response)
-                        : CompletableFuture.completedFuture(error(changed.error())));
+                        : CompletableFuture.completedFuture(error(failure)));
+    }
+
+    /**
+     * Members get no jobs from a read-only topic, so they use none of its offsets. A standby therefore copies the offsets of a queue whose workers
+     * are already waiting there.
+     */
+    private CompletableFuture<Errors> addPartitions(ClusterImage image, String groupId, List<ShareStateTopic> topics) {
+        boolean areUnused = !topics.isEmpty()
+                && topics.stream()
+                        .allMatch(topic ->
+                                ReadOnly.group(image, groupId, topic.name()).isPresent());
+        List<CompletableFuture<ShareGroupPartitions>> changes = areUnused
+                ? topics.stream()
+                        .map(topic -> offsets.groups().addSharePartitions(groupId, topic))
+                        .toList()
+                : List.of(offsets.groups().changeSharePartitions(groupId, topics, Set.of()));
+        return Futures.collect(changes)
+                .thenApply(results -> results.stream()
+                        .map(ShareGroupPartitions::error)
+                        .filter(error -> error != Errors.NONE)
+                        .findFirst()
+                        .orElse(Errors.NONE));
     }
 
     private static AlterShareGroupOffsetsResponseData error(Errors error) {

@@ -16,6 +16,7 @@ final class ClientInfo {
                 context.apiVersion(),
                 context.clientId(),
                 context.clientHost(),
-                topic -> access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
+                topic -> access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic),
+                access.isBroker());
     }
 }

@@ -149,7 +149,7 @@ final class SimulatedConsumer {
     }
 
     private static GroupClient client() {
-        return new GroupClient((short) 1, "model", "/10.0.0.1", _ -> true);
+        return new GroupClient((short) 1, "model", "/10.0.0.1", _ -> true, false);
     }
 
     private void heartbeat() {

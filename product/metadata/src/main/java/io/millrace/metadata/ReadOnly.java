@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.internals.Topic;
 
 /**
  * Says what clients cannot change, and why. Handlers, limits and the registry ask here, so that they need not know the standby. A partition
@@ -119,7 +120,10 @@ public final class ReadOnly {
 
     /** Whether a transaction that has written to a topic cannot commit. It can during a planned switch, which still copies its markers. */
     public static boolean refusesCommits(ClusterImage image, String topic) {
-        return StandbyMarks.of(image, topic).isReadOnly()
+        // With a link of all topics, each offset in a former primary belongs to a read-only topic.
+        boolean hasRefusedOffsets = topic.equals(Topic.GROUP_METADATA_TOPIC_NAME)
+                && linkOfFormerPrimary(image).filter(StandbyLink::hasAllTopics).isPresent();
+        return (hasRefusedOffsets || StandbyMarks.of(image, topic).isReadOnly())
                 && StandbyMarks.link(image)
                         .filter(link ->
                                 StandbyMarks.role(image, link.primaryId()).kind() != PairRole.Kind.YIELDING)

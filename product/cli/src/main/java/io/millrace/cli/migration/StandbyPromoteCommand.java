@@ -220,7 +220,8 @@ final class StandbyPromoteCommand extends StandbySubcommand {
                 .toList();
         if (!topics.isEmpty()) {
             err().println(
-                            "A promotion undoes these changes, which this cluster still delays. The other cluster does not get deleted records back.");
+                            "A promotion undoes these changes, which this cluster still delays. The other cluster does not get deleted records back."
+                                    + " Groups and queues keep the primary's offsets, also if those have passed deleted records: to read such records, use 'millrace group reset'.");
             topics.forEach(topic -> err().println("  " + topic.name() + ": " + Table.printable(topic.heldBack())));
             err().flush();
         }

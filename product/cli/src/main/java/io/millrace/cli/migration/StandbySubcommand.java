@@ -89,12 +89,12 @@ abstract class StandbySubcommand extends ResultCommand {
             return status.topics().equals(status.stoppedTopics())
                             && status.state().equals(StandbyStatus.STARTING)
                     ? "The standby is starting, and does not know yet what a forced promotion can lose."
-                    : "The first copy is not complete, so a forced promotion can lose any record.";
+                    : "This cluster does not know up to which moment its copy is complete, as during the first copy. So a forced promotion may lose any record.";
         }
         return records + " what was written in the last "
                 + Amounts.duration(Math.ceilDiv(status.lagMs(), 1_000) * 1_000)
                 + (status.stoppedTopics().isEmpty()
                         ? "."
-                        : ", and all that the stopped topics have got since they stopped. Transactions that wrote to those stay visible in other topics, and their offsets stay committed.");
+                        : ", and all that the stopped topics have got since they stopped. A transaction that wrote to a stopped topic would lack those records, but keep its other records and its offsets.");
     }
 }

@@ -69,6 +69,10 @@ public record StandbyLink(
         return selection(included, excluded);
     }
 
+    public boolean hasAllTopics() {
+        return included.isEmpty() && excluded.isEmpty();
+    }
+
     public static Predicate<String> selection(List<String> included, List<String> excluded) {
         return Wildcards.selector(included, excluded).and(name -> !ConnectTopics.isTransient(name));
     }

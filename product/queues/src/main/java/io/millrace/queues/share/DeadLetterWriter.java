@@ -108,7 +108,7 @@ record DeadLetterWriter(
         } catch (PolicyViolationException e) {
             return waitFor(
                     settings.topic(),
-                    "The topic takes no records now. To see whether it has reached a limit, run: millrace quota list --prefix "
+                    "The topic takes no records now. It may be read-only, which 'millrace standby status' shows. To see whether it has reached a limit, run: millrace quota list --prefix "
                             + settings.topic());
         } catch (RemoteUnavailableException | DamagedRemoteRecordsException e) {
             LOG.info("{}: records wait for their copy to the dead-letter topic: {}", key, e.getMessage());

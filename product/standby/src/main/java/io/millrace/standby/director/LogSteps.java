@@ -21,10 +21,12 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TransactionListing;
+import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.internals.Topic;
 
 /** Reads the logs of both clusters, and ends their transactions. Used by the director's thread. */
 record LogSteps(Clusters clusters) {
@@ -95,13 +97,32 @@ record LogSteps(Clusters clusters) {
     /** Returns when the markers of the producers' transactions are written. */
     void fence(Step.Side side, Optional<Set<Long>> producerIds) {
         Admin admin = clusters.of(side).admin();
-        var options = new ListTransactionsOptions().filterProducerIds(producerIds.orElse(Set.of()));
-        List<String> ids = TransactionListings.read(admin, options).stream()
-                .map(TransactionListing::transactionalId)
-                .toList();
-        Pieces.of(ids, String::length)
+        transactionalIds(admin, new ListTransactionsOptions().filterProducerIds(producerIds.orElse(Set.of())))
                 .forEach(piece ->
                         AdminResponses.await(admin.fenceProducers(piece).all()));
+    }
+
+    Set<Step.OpenTransaction> offsetTransactions(Step.Side side) {
+        Admin admin = clusters.of(side).admin();
+        return transactionalIds(admin, new ListTransactionsOptions().filterStates(Set.of(TransactionState.ONGOING)))
+                .stream()
+                .flatMap(piece ->
+                        AdminResponses.await(admin.describeTransactions(piece).all()).values().stream())
+                .filter(transaction -> transaction.topicPartitions().stream()
+                        .anyMatch(partition -> partition.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME)))
+                .map(transaction -> new Step.OpenTransaction(
+                        transaction.producerId(),
+                        transaction.transactionStartTimeMs().orElse(0)))
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the ids in pieces, each for one request. */
+    private static List<List<String>> transactionalIds(Admin admin, ListTransactionsOptions options) {
+        return Pieces.of(
+                TransactionListings.read(admin, options).stream()
+                        .map(TransactionListing::transactionalId)
+                        .toList(),
+                String::length);
     }
 
     void abort(List<AbortTransactionSpec> transactions) {

@@ -95,7 +95,7 @@ final class GroupFollowing {
     /**
      * Starts the primary's groups at the beginning of the copies in which they have no offset here. A forced promotion keeps the records that have
      * arrived since the saved cut, and a group without an offset could skip them. The real offsets wait for a cut, because they may belong to its
-     * transactions.
+     * transactions. Brokers accept such a first offset also while the group has members here.
      *
      * @param then gets these groups with the positions that they have here
      */

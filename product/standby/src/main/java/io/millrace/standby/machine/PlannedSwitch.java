@@ -1,5 +1,6 @@
 package io.millrace.standby.machine;
 
+import com.google.common.collect.Sets;
 import io.millrace.api.standby.AnnounceRoleCall;
 import io.millrace.api.standby.CreateStandbyCall;
 import io.millrace.api.standby.DescribePrimaryCall;
@@ -34,7 +35,11 @@ final class PlannedSwitch {
     /** The ids of the topics that the primary holds at this machine's request. Empty before that request. */
     private Optional<Set<String>> held = Optional.empty();
 
-    private long heldMs;
+    /** The start of the time in which open transactions can commit. */
+    private long graceStartMs;
+
+    /** See {@link #awaitOffsets}. Empty before its first call. */
+    private Optional<Set<Step.OpenTransaction>> withOffsets = Optional.empty();
 
     /** @param refresh lets the next round read everything again */
     PlannedSwitch(Situation at, CopiedTopics topics, Runnable refresh) {
@@ -79,7 +84,7 @@ final class PlannedSwitch {
                             + ". See 'millrace standby status'. To let the primary go on, run 'millrace standby create --from HOST:PORT' again.");
         }
         return reached.filter(_ -> !topics.lacksPartitions(primary))
-                .map(this::stopIfFinal)
+                .map(cut -> withOffsets.filter(Set::isEmpty).isPresent() ? stopIfFinal(cut) : awaitOffsets())
                 .orElse(SOON);
     }
 
@@ -102,10 +107,31 @@ final class PlannedSwitch {
                 at.peerLink(), ids, List.of(), Optional.of(at.role.epoch()).filter(_ -> at.hasEpochs(primary)));
         return new Step.Hold(request, () -> {
             held = Optional.of(Set.copyOf(ids));
-            heldMs = at.now.steadyMs();
+            withOffsets = Optional.empty();
             refresh.run();
             return Step.End.AGAIN;
         });
+    }
+
+    /**
+     * A transaction can have offsets of the link's topics, and no record in them. The first cut has shown that all brokers refuse such offsets, so
+     * only the transactions that are open at that time count. The next cut has the offsets that they have committed.
+     */
+    private Step awaitOffsets() {
+        return new Step.FindOffsetTransactions(Step.Side.OTHER, open -> {
+            if (withOffsets.isEmpty()) {
+                graceStartMs = at.now.steadyMs();
+            }
+            Set<Step.OpenTransaction> left = Set.copyOf(Sets.intersection(withOffsets.orElse(open), open));
+            withOffsets = Optional.of(left);
+            return left.isEmpty() ? SOON : fenceAfterGrace(Transactions.producerIds(left));
+        });
+    }
+
+    private Step fenceAfterGrace(Set<Long> producerIds) {
+        return at.now.steadyMs() - graceStartMs > GRACE_MS
+                ? new Step.Fence(Step.Side.OTHER, Optional.of(producerIds), () -> SOON)
+                : SOON;
     }
 
     /** The cut has shown that all leaders refuse records. Only the markers of open transactions can follow it. */
@@ -115,9 +141,7 @@ final class PlannedSwitch {
                 .toList();
         return Transactions.findOpen(Step.Side.OTHER, partitions, open -> {
             if (!open.isEmpty()) {
-                return at.now.steadyMs() - heldMs > GRACE_MS
-                        ? new Step.Fence(Step.Side.OTHER, Optional.of(open), () -> SOON)
-                        : SOON;
+                return fenceAfterGrace(open);
             }
             return at.offsets(
                     Step.Side.OTHER,

@@ -87,6 +87,11 @@ public sealed interface Step {
             Side side, List<TopicPartition> partitions, Function<Map<TopicPartition, List<ProducerState>>, Step> then)
             implements Step {}
 
+    /** Finds the open transactions that may commit offsets. Their coordinators do not know for which topics. */
+    record FindOffsetTransactions(Side side, Function<Set<OpenTransaction>, Step> then) implements Step {}
+
+    record OpenTransaction(long producerId, long startMs) {}
+
     /** The result has the offset of the first commit marker in each of this cluster's ranges, or else its end. */
     record FindCommits(List<PartitionRange> ranges, Function<Map<TopicPartition, Long>, Step> then) implements Step {}
 

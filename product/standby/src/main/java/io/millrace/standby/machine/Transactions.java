@@ -1,5 +1,6 @@
 package io.millrace.standby.machine;
 
+import com.google.common.collect.Sets;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.standby.CopyMark;
@@ -45,16 +46,30 @@ final class Transactions {
                         .collect(Collectors.toSet())));
     }
 
-    /** Fences all producers of this cluster. If the link has only some topics, the others go on, unless a transaction of theirs has records there. */
+    static Set<Long> producerIds(Set<Step.OpenTransaction> transactions) {
+        return transactions.stream().map(Step.OpenTransaction::producerId).collect(Collectors.toSet());
+    }
+
+    /**
+     * Fences all producers of this cluster. If the link has only some topics, the others go on, unless a transaction of theirs has records there.
+     * A rewind also fences the transactions with offsets, which may belong to those topics.
+     */
     static Step fenceOwn(Situation at, Supplier<Step> then) {
-        if (at.link.included().isEmpty()) {
+        if (at.link.hasAllTopics()) {
             return new Step.Fence(Step.Side.OWN, Optional.empty(), then);
         }
         List<TopicImage> held = CopyQueries.marked(at.image(), mark -> mark.role() == CopyMark.Role.HELD);
         return findOpen(
                 Step.Side.OWN,
                 CopyQueries.partitions(held),
-                open -> open.isEmpty() ? then.get() : new Step.Fence(Step.Side.OWN, Optional.of(open), then));
+                open -> at.link.rewinds() && !held.isEmpty()
+                        ? new Step.FindOffsetTransactions(
+                                Step.Side.OWN, withOffsets -> fence(Sets.union(open, producerIds(withOffsets)), then))
+                        : fence(open, then));
+    }
+
+    private static Step fence(Set<Long> producerIds, Supplier<Step> then) {
+        return producerIds.isEmpty() ? then.get() : new Step.Fence(Step.Side.OWN, Optional.of(producerIds), then);
     }
 
     /** Aborts the transactions that the primary had left open when this cluster was promoted. */

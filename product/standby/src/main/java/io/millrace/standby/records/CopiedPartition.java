@@ -244,7 +244,9 @@ final class CopiedPartition {
                             && tombstoneMs.get().isPresent());
             if (!matches) {
                 stop("The primary has another record at offset " + (end - 1)
-                        + ", so it has lost records, or has compacted them under an earlier policy." + ADVICE);
+                        + ". It has lost records, or has compacted them under an earlier policy, or this cluster has taken records after a start"
+                        + " from older disks. This cluster may have the only copy of its records, which 'millrace backup' saves."
+                        + ADVICE);
                 return Optional.empty();
             }
             unconfirmed = Optional.empty();

@@ -35,6 +35,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.internals.Topic;
 
 /** A cluster with real metadata, and with models of its logs and coordinators. */
 final class ModelCluster {
@@ -140,6 +141,7 @@ final class ModelCluster {
         disk.origins.remove(topic);
         diverged.remove(topic);
         disk.groups.values().forEach(positions -> positions.keySet().removeIf(isGone));
+        disk.pendingOffsets.values().removeIf(offset -> isGone.test(offset.partition()));
         // A group ends with its last offset, and its name is then free for the readers of a standby.
         disk.received.removeIf(
                 group -> disk.groups.getOrDefault(group, Map.of()).isEmpty());
@@ -196,6 +198,18 @@ final class ModelCluster {
         return true;
     }
 
+    /** Returns false if the cluster refuses the offset. */
+    boolean sendOffset(long transaction, ModelDisk.PendingOffset offset) {
+        boolean isAccepted = ReadOnly.group(
+                        image(), offset.group(), offset.partition().topic())
+                .isEmpty();
+        if (isAccepted) {
+            disk.transactions.putIfAbsent(transaction, new ModelDisk.Transaction(List.of(), Optional.empty()));
+            disk.pendingOffsets.put(transaction, offset);
+        }
+        return isAccepted;
+    }
+
     boolean isOngoing(long transaction) {
         return Optional.ofNullable(disk.transactions.get(transaction))
                 .filter(each -> each.outcome().isEmpty())
@@ -210,12 +224,24 @@ final class ModelCluster {
         List<TopicPartition> partitions =
                 Objects.requireNonNull(disk.transactions.get(transaction)).partitions();
         if (outcome == ModelLog.Type.COMMIT) {
+            Stream<String> topics = Stream.concat(
+                    partitions.stream().map(TopicPartition::topic),
+                    Stream.of(Topic.GROUP_METADATA_TOPIC_NAME)
+                            .filter(_ -> disk.pendingOffsets.containsKey(transaction)));
             if (pair.bug != PairBug.PRODUCERS_ARE_NOT_FENCED
-                    && partitions.stream().anyMatch(each -> ReadOnly.refusesCommits(image(), each.topic()))) {
+                    && topics.anyMatch(topic -> ReadOnly.refusesCommits(image(), topic))) {
                 return false;
             }
             pair.checks.committed(this, transaction);
         }
+        Optional.ofNullable(disk.pendingOffsets.remove(transaction))
+                .filter(_ -> outcome == ModelLog.Type.COMMIT)
+                .ifPresent(offset -> {
+                    disk.groups
+                            .computeIfAbsent(offset.group(), _ -> new HashMap<>())
+                            .put(offset.partition(), offset.position());
+                    pair.checks.offsetCommitted(this, offset.partition());
+                });
         disk.transactions.put(transaction, new ModelDisk.Transaction(partitions, Optional.of(outcome)));
         return true;
     }

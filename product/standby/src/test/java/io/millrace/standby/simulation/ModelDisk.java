@@ -32,6 +32,10 @@ final class ModelDisk {
     final Set<String> received = new HashSet<>();
 
     final SortedMap<Long, Transaction> transactions = new TreeMap<>();
+
+    /** The offset that an ongoing transaction commits. */
+    final SortedMap<Long, PendingOffset> pendingOffsets = new TreeMap<>();
+
     SavedCut saved = SavedCut.NONE;
     int schemas;
 
@@ -41,6 +45,8 @@ final class ModelDisk {
      */
     record Transaction(List<TopicPartition> partitions, Optional<ModelLog.Type> outcome) {}
 
+    record PendingOffset(String group, TopicPartition partition, GroupProgress.Position position) {}
+
     ModelDisk copy() {
         var copy = new ModelDisk();
         copy.image = image;
@@ -49,6 +55,7 @@ final class ModelDisk {
         groups.forEach((name, positions) -> copy.groups.put(name, new HashMap<>(positions)));
         copy.received.addAll(received);
         copy.transactions.putAll(transactions);
+        copy.pendingOffsets.putAll(pendingOffsets);
         copy.saved = saved;
         copy.schemas = schemas;
         return copy;

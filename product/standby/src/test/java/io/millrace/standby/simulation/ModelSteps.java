@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.ReadOnly;
 import io.millrace.metadata.StateParts;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.migration.cluster.ClusterPolicies;
@@ -89,6 +90,7 @@ final class ModelSteps {
             case Step.ReadSizes each ->
                 with(Map.copyOf(Maps.transformValues(own.disk.logs, log -> log.end() - log.start)), each.then());
             case Step.ReadProducers each -> with(producers(at(each.side()), each.partitions()), each.then());
+            case Step.FindOffsetTransactions each -> with(offsetTransactions(at(each.side())), each.then());
             case Step.FindCommits each ->
                 with(
                         each.ranges().stream().collect(Collectors.toMap(PartitionRange::partition, this::firstCommit)),
@@ -231,6 +233,13 @@ final class ModelSteps {
                 .orElse(range.end());
     }
 
+    private Set<Step.OpenTransaction> offsetTransactions(ModelCluster cluster) {
+        return cluster.disk.pendingOffsets.keySet().stream()
+                .filter(_ -> pair.bug != PairBug.SWITCH_IGNORES_PENDING_OFFSETS)
+                .map(transaction -> new Step.OpenTransaction(transaction, 0))
+                .collect(Collectors.toSet());
+    }
+
     private void fence(Step.Fence step) {
         ModelCluster cluster = at(step.side());
         if (pair.bug != PairBug.PRODUCERS_ARE_NOT_FENCED || step.side() == Step.Side.OTHER) {
@@ -304,7 +313,7 @@ final class ModelSteps {
             own.keepSaved(partition -> !edit.set().positions().containsKey(partition));
             return true;
         }
-        if (own.running.contains(name)) {
+        if (own.running.contains(name) && !isAcceptedBesideMembers(edit)) {
             return false;
         }
         edit.set().positions().keySet().forEach(partition -> log(own, partition));
@@ -328,6 +337,18 @@ final class ModelSteps {
             own.disk.received.remove(name);
         }
         return true;
+    }
+
+    /** A consumer group takes its first offsets, and a queue any offsets of topics from which its members get no jobs. */
+    private boolean isAcceptedBesideMembers(GroupEdit edit) {
+        String name = edit.set().name();
+        return pair.bug != PairBug.GROUPS_WITH_MEMBERS_GET_NO_OFFSETS
+                && edit.deleted().isEmpty()
+                && edit.set().positions().keySet().stream()
+                        .allMatch(partition -> edit.set().isShare()
+                                ? ReadOnly.group(own.image(), name, partition.topic())
+                                        .isPresent()
+                                : !own.disk.groups.getOrDefault(name, Map.of()).containsKey(partition));
     }
 
     /**

@@ -232,6 +232,8 @@ final class PairSimulation {
         ModelLog log = cluster.log(partition);
         if (cluster.mark(partition.topic()).isCopy()) {
             tryOut(cluster, group, partition);
+        } else if (random.nextInt(4) == 0) {
+            consumeInTransaction(cluster, partition);
         } else if (random.nextInt(16) == 0 && cluster.link().isEmpty()) {
             commitForTheFirstTime(cluster, partition);
         } else if (random.nextInt(cluster.role().kind() == PairRole.Kind.YIELDING ? 2 : 12) == 0) {
@@ -259,6 +261,21 @@ final class PairSimulation {
         }
     }
 
+    /** An application writes its results to a topic outside the link, so its transaction has only an offset here. The next call ends it. */
+    private void consumeInTransaction(ModelCluster cluster, TopicPartition partition) {
+        if (!cluster.disk.pendingOffsets.isEmpty()) {
+            long transaction = cluster.disk.pendingOffsets.firstKey();
+            pair.trace(() -> cluster + " commits the offset of " + transaction);
+            var _ = cluster.end(transaction, ModelLog.Type.COMMIT);
+            return;
+        }
+        ModelLog log = cluster.log(partition);
+        pair.checks.consumed("etl", log.visible(0, log.stable()));
+        var _ = cluster.sendOffset(
+                pair.nextId(),
+                new ModelDisk.PendingOffset("etl", partition, new GroupProgress.Position(log.stable(), "", List.of())));
+    }
+
     /** A group lives for two rounds of the standby, in which no record arrives there. It is then deleted, or lost with the disks. */
     private void commitForTheFirstTime(ModelCluster primary, TopicPartition partition) {
         ModelCluster standby = primary.other();
@@ -268,8 +285,12 @@ final class PairSimulation {
             return;
         }
         pair.trace(() -> group + " commits in " + partition + " of " + primary);
+        if (random.nextBoolean()) {
+            standby.running.add(group); // its members there read another topic
+        }
         standby.director.finishRound();
         standby.director.finishRound();
+        standby.running.remove(group);
         pair.checks.roundAfterFirstCommit(standby, group, partition);
         if (hasOlderDisks && standby.disk.groups.containsKey(group) && random.nextInt(4) == 0) {
             pair.trace(() -> primary + " starts from disks that lack " + group);

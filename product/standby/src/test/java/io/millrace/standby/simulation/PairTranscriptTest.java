@@ -150,6 +150,16 @@ class PairTranscriptTest {
                                 ? cluster.commit(name, first(words.get(1)), position)
                                 : cluster.move(name, first(words.get(1)), position));
             }
+            case "offset" -> {
+                ModelLog log = cluster.log(first(words.get(2)));
+                pair.checks.consumed(words.get(1), log.visible());
+                require(cluster.sendOffset(
+                        Long.parseLong(name),
+                        new ModelDisk.PendingOffset(
+                                words.get(1),
+                                first(words.get(2)),
+                                new GroupProgress.Position(log.end(), "", List.of()))));
+            }
             case "join" -> cluster.running.add(name);
             case "leave" -> cluster.running.remove(name);
             case "delete-group" -> cluster.disk.groups.remove(name);

@@ -2,19 +2,26 @@ package io.millrace.compat.standby;
 
 import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIf;
@@ -67,6 +74,84 @@ class StandbyCleanupIT {
     }
 
     /** Returns a member of the group billing that has its partitions. */
+    @Test
+    void queueWithAWorkerInTheStandbyGetsThePrimarysOffsets() {
+        var partition = new TopicPartition("jobs", 0);
+        try (var primary = Region.single("worker-primary");
+                var standby = Region.single("worker-standby");
+                Admin admin = primary.clients().admin();
+                Admin own = standby.clients().admin();
+                var worker = new KafkaShareConsumer<>(
+                        Map.of("bootstrap.servers", standby.cluster().bootstrap(), "group.id", "workers"),
+                        new StringDeserializer(),
+                        new StringDeserializer())) {
+            primary.write("jobs", List.of("a", "b"));
+            standby.write("local", List.of("c"));
+            standby.follow(primary, "--topic", "jobs");
+            worker.subscribe(Set.of("local"));
+            Awaitility.await()
+                    .atMost(Region.LIMIT)
+                    .pollInSameThread()
+                    .ignoreExceptions()
+                    .until(() -> {
+                        worker.poll(Duration.ofMillis(100));
+                        return !done(own.describeShareGroups(List.of("workers"))
+                                        .describedGroups()
+                                        .get("workers"))
+                                .members()
+                                .isEmpty();
+                    });
+
+            done(admin.alterShareGroupOffsets("workers", Map.of(partition, 1L)).all());
+
+            Awaitility.await()
+                    .atMost(Region.LIMIT)
+                    .untilAsserted(() -> assertThat(
+                                    done(own.listShareGroupOffsets(Map.of("workers", new ListShareGroupOffsetsSpec()))
+                                            .partitionsToOffsetInfo("workers")))
+                            .hasEntrySatisfying(
+                                    partition,
+                                    state -> assertThat(state)
+                                            .isNotNull()
+                                            .returns(1L, SharePartitionOffsetInfo::startOffset)));
+        }
+    }
+
+    /** The transaction has its record in a topic that is not copied. */
+    @Test
+    void plannedSwitchFencesATransactionWithAnOffsetOfACopiedTopicButNoOther() {
+        try (var primary = Region.single("offsets-primary");
+                var standby = Region.single("offsets-standby");
+                var withOffset = primary.clients()
+                        .producer(Map.of("transactional.id", "etl", "transaction.timeout.ms", 600_000));
+                var unrelated = primary.clients()
+                        .producer(Map.of("transactional.id", "other", "transaction.timeout.ms", 600_000))) {
+            primary.write("orders", List.of("a", "b"));
+            primary.write("results", List.of("first"));
+            standby.follow(primary, "--exclude", "results");
+            standby.awaitCut();
+            for (var producer : List.of(withOffset, unrelated)) {
+                producer.initTransactions();
+                producer.beginTransaction();
+                assertThat(producer.send(new ProducerRecord<>("results", "result")))
+                        .succeedsWithin(Region.LIMIT);
+            }
+            withOffset.sendOffsetsToTransaction(
+                    Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(2)), groupOf(primary, "etl"));
+
+            standby.millrace("standby", "promote").assertSucceeded();
+
+            assertThatThrownBy(withOffset::commitTransaction).isInstanceOf(ProducerFencedException.class);
+            unrelated.commitTransaction();
+        }
+    }
+
+    private static ConsumerGroupMetadata groupOf(Region region, String group) {
+        try (var consumer = region.clients().consumer(Map.of("group.id", group))) {
+            return consumer.groupMetadata();
+        }
+    }
+
     private static Consumer<String, String> member(Region region, String topic) {
         var member = region.clients().consumer(Map.of("group.id", "billing", "enable.auto.commit", "false"));
         member.subscribe(Set.of(topic));
@@ -157,6 +242,14 @@ class StandbyCleanupIT {
             standby.follow(primary, "--topic", "orders");
             standby.awaitCut();
             try (var _ = member(standby, "orders")) {
+                done(admin.alterConsumerGroupOffsets("billing", Map.of(partition, new OffsetAndMetadata(1)))
+                        .all());
+                // Without an offset, the group would skip records after a failover.
+                Awaitility.await()
+                        .atMost(Region.LIMIT)
+                        .until(() -> done(own.listConsumerGroupOffsets("billing")
+                                        .partitionsToOffsetAndMetadata())
+                                .containsKey(partition));
                 done(admin.alterConsumerGroupOffsets("billing", Map.of(partition, new OffsetAndMetadata(2)))
                         .all());
 

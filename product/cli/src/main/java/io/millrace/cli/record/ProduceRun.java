@@ -107,8 +107,8 @@ final class ProduceRun {
         long sentRecords = 0;
         while (!isStopped()) {
             ProducerRecord<byte[], byte[]> next = readNext(producer, reader, parser);
-            // A read can take long. Ctrl-C also stops the writer of a pipe, which ends the input in the middle of a
-            // record.
+            // A record may have failed during the read. And Ctrl-C also stops the writer of a pipe, which ends the
+            // input in the middle of a record.
             if (isStopped()) {
                 break;
             }
@@ -220,20 +220,25 @@ final class ProduceRun {
 
     private void send(
             Producer<byte[], byte[]> producer, ProducerRecord<byte[], byte[]> next, boolean isCopy, InputPlace place) {
-        var sent = new SentRecord(next, place);
-        setBlocked(sent);
+        SentRecord sent = begin(next, place);
         try {
             var _ = producer.send(preparation.prepare(next, isCopy, producer), sent);
         } catch (RuntimeException e) {
             ledger.notWritten(sent.entry, () -> interrupted ? stoppedBeforeResponse(place) : explain(e, place));
         }
-        setBlocked(null);
+        unblock();
         var _ = Thread.interrupted(); // clears an interrupt, which was meant for this call only
         backlog.sent(sent.weight, () -> flush(producer));
     }
 
-    private synchronized void setBlocked(@Nullable SentRecord sent) {
-        blocked = sent;
+    /** One step, because {@link #interrupt} must find each record that the ledger has and the producer lacks. */
+    private synchronized SentRecord begin(ProducerRecord<byte[], byte[]> next, InputPlace place) {
+        blocked = new SentRecord(next, place);
+        return blocked;
+    }
+
+    private synchronized void unblock() {
+        blocked = null;
     }
 
     private synchronized void failAt(SentRecord sent, Exception cause) {

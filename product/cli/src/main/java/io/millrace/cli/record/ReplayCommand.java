@@ -176,8 +176,7 @@ public final class ReplayCommand extends ResultCommand {
                     dryRun,
                     progress);
             signal.onSignal(() -> {
-                // This thread prints the result, because the command's thread may wait for a broker that does not
-                // answer.
+                // This thread prints the result, because the command's thread may wait for a silent broker.
                 consumer.wakeup();
                 run.stop();
                 var _ = printOutcome(run, false, progress);

@@ -11,6 +11,7 @@ public enum ClientFailure {
     EXPIRED_RECORDS(TimeoutException.class, "^Expiring \\d+ record|^Failed to allocate "),
     BESIDE_INVALID_RECORD(KafkaException.class, "because it was part of a batch which had"),
     CLOSED_BY_FORCE(KafkaException.class, "^Producer is closed forcefully"),
+    REFUSED_JOBS(IllegalStateException.class, "^Unexpected error code 44 while fetching"),
     NO_LEADER(TimeoutException.class, "listOffsets\\(api=METADATA\\)"),
     UNKNOWN_PARTITION(TimeoutException.class, "^Partition ");
 

@@ -70,6 +70,12 @@ public final class CommandErrors {
                         "The client property sasl.jaas.config is missing or invalid. For SCRAM, write:"
                                 + " org.apache.kafka.common.security.scram.ScramLoginModule required"
                                 + " username=\"USER\" password=\"PASSWORD\";");
+            case IllegalStateException e
+            when ClientFailure.REFUSED_JOBS.matches(e) ->
+                failure(
+                        ExitCode.FAILED,
+                        e,
+                        "This cluster gives the queue no jobs, because it is not the primary. 'millrace standby status' names the primary.");
             case OutOfMemoryError e ->
                 failure(
                         ExitCode.FAILED,

@@ -16,18 +16,19 @@ import org.apache.kafka.common.record.internal.DefaultRecordBatch;
  */
 final class RecordSizeCheck {
     /** Smaller records are not worth a further connection. */
-    private static final int UNCHECKED_BYTES = 8 << 10;
+    private static final int UNCHECKED_BYTES = 1 << 10;
 
     private final ClientOptions client;
-    private int limit;
+    private final boolean isCompressed;
+    private int limit = UNCHECKED_BYTES;
+    private boolean isLastOneAlone;
 
-    /** @param compression the command's type, unless a client property replaces it. A compressed record is left to the broker */
+    /** @param compression the command's type, unless a client property replaces it */
     RecordSizeCheck(ClientOptions client, String compression) {
         Map<String, Object> config =
                 client.withUserProperties(new HashMap<>(Map.of(ProducerConfig.COMPRESSION_TYPE_CONFIG, compression)));
         this.client = client;
-        this.limit =
-                "none".equals(config.get(ProducerConfig.COMPRESSION_TYPE_CONFIG)) ? UNCHECKED_BYTES : Integer.MAX_VALUE;
+        this.isCompressed = !"none".equals(config.get(ProducerConfig.COMPRESSION_TYPE_CONFIG));
     }
 
     /** @throws CliException with the command that makes the topic accept the record */
@@ -39,13 +40,18 @@ final class RecordSizeCheck {
                         SendBacklog.size(next.key()),
                         SendBacklog.size(next.value()),
                         next.headers().toArray());
-        if (bytes <= limit) {
-            return;
+        // The limit may have been raised since the command has read it. A compressed record does not need to fit it.
+        if (bytes > limit && (!isCompressed || limit == UNCHECKED_BYTES)) {
+            producer.partitionsFor(next.topic()); // creates a missing topic, as its first record would
+            limit = ProduceBatchSize.topicLimit(client, next.topic()).orElse(Integer.MAX_VALUE);
         }
-        producer.partitionsFor(next.topic()); // creates a missing topic, as its first record would
-        // The limit may have been raised since the command has read it.
-        limit = ProduceBatchSize.topicLimit(client, next.topic()).orElse(Integer.MAX_VALUE);
-        if (bytes > limit) {
+        if (isCompressed) {
+            // Such a record gets a batch of its own, and the broker decides whether that fits.
+            if (bytes > limit || isLastOneAlone) {
+                producer.flush();
+            }
+            isLastOneAlone = bytes > limit;
+        } else if (bytes > limit) {
             throw CliException.failed("It needs " + bytes + " bytes, and topic " + next.topic() + " accepts " + limit
                     + ". To accept it, run: millrace config set --topic " + next.topic() + " max.message.bytes="
                     + bytes);

@@ -4,7 +4,6 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientFailure;
 import io.millrace.cli.command.CommandErrors;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -51,7 +50,7 @@ final class SendLedger {
     }
 
     private final NavigableMap<Long, Failed> failed = new TreeMap<>();
-    private final Map<String, Place> lastPlaces = new LinkedHashMap<>();
+    private final Map<String, Place> lastPlaces = new TreeMap<>();
     private long begun;
     private long causePosition = Long.MAX_VALUE;
 

@@ -111,6 +111,20 @@ class ProduceFilesTest {
     }
 
     @Test
+    void namesTheLineThatIsTooLargeEvenWhenCompressed() throws IOException {
+        String noise = new Random(1)
+                .ints(60_000, 'a', 'z')
+                .mapToObj(Character::toString)
+                .collect(Collectors.joining());
+        Path file = Files.write(directory.resolve("noise.txt"), List.of("0", "1" + "x".repeat(60_000), "2" + noise));
+        cluster.run("topic create noise --config max.message.bytes=20000");
+
+        assertThat(cluster.run(ExitCode.FAILED, "produce noise --compression gzip --timeout 60 --file " + file))
+                .contains("Line 3 was not written");
+        assertStoredInOrder("noise", 2);
+    }
+
+    @Test
     void replayOfAGroupContinuesAtAnOversizedRecordWithoutRepeatingAny() throws IOException {
         Path file = Files.write(directory.resolve("five.txt"), List.of("0", "1", "2" + "x".repeat(30_000), "3", "4"));
         cluster.run("topic create five --partitions 1");

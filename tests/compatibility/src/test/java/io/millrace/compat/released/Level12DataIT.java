@@ -65,7 +65,8 @@ class Level12DataIT {
     @Test
     void standaloneBrokerKeepsItsState() throws IOException {
         unpack("one");
-        try (var broker = StartedBroker.launchOn(unpacked.resolve("data"), "level-12-state", WITH_STORE)) {
+        try (var broker = StartedBroker.launchOn(
+                unpacked.resolve("data"), "level-12-state", ReleasedDataIT.keepingDeleted(WITH_STORE))) {
             broker.awaitReady();
             assertState(broker);
         }
@@ -97,8 +98,9 @@ class Level12DataIT {
     @Test
     void primaryOfThreeKeepsContentsAndState() throws IOException {
         List<String> expected = unpack("pair");
-        try (var first = StartedBroker.launchOn(unpacked.resolve("broker-0"), "level-12-0", Map.of())) {
-            var join = Map.of("--join", first.bootstrap());
+        try (var first = StartedBroker.launchOn(
+                unpacked.resolve("broker-0"), "level-12-0", ReleasedDataIT.keepingDeleted(Map.of()))) {
+            var join = ReleasedDataIT.keepingDeleted(Map.of("--join", first.bootstrap()));
             try (var second = StartedBroker.launchOn(unpacked.resolve("broker-1"), "level-12-1", join);
                     var third = StartedBroker.launchOn(unpacked.resolve("broker-2"), "level-12-2", join)) {
                 List.of(first, second, third).forEach(StartedBroker::awaitReady);

@@ -292,8 +292,8 @@ class ReleasedDataIT {
     @Test
     void clusterWithObserverKeepsContentsAndDeletedTopic() throws IOException {
         Path directories = unpacked(LEVEL_7, "four");
-        try (var first = StartedBroker.launchOn(directories.resolve("a"), "level-7-a", Map.of())) {
-            var join = Map.of("--join", first.bootstrap());
+        try (var first = StartedBroker.launchOn(directories.resolve("a"), "level-7-a", keepingDeleted(Map.of()))) {
+            var join = keepingDeleted(Map.of("--join", first.bootstrap()));
             try (var second = StartedBroker.launchOn(directories.resolve("b"), "level-7-b", join);
                     var third = StartedBroker.launchOn(directories.resolve("c"), "level-7-c", join);
                     var observer = StartedBroker.launchOn(directories.resolve("d"), "level-7-d", join)) {
@@ -478,5 +478,14 @@ class ReleasedDataIT {
 
     private static InputStream resource(String name) {
         return Objects.requireNonNull(ReleasedDataIT.class.getResourceAsStream(name), name);
+    }
+
+    /** The stored data has a topic that was deleted long ago. By default, the brokers would free it soon after their start. */
+    static Map<String, String> keepingDeleted(Map<String, String> settings) {
+        Map<String, String> all = new HashMap<>(settings);
+        all.put(
+                "deleted.topic.retention.ms",
+                Long.toString(Duration.ofDays(36_500).toMillis()));
+        return all;
     }
 }

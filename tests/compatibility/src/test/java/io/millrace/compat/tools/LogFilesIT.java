@@ -35,8 +35,6 @@ import org.junit.jupiter.api.Test;
 final class LogFilesIT {
     private static final Map<String, String> ONE_PARTITION =
             Map.of("offsets.topic.num.partitions", "1", "group.initial.rebalance.delay.ms", "0");
-    private static final List<String> STATES =
-            List.of("Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort", "Dead");
     private static final Pattern RECORD = Pattern.compile("\\boffset: (\\d+) .* key: (\\{.*}) payload: (.*)$");
     private static final Pattern MARKER =
             Pattern.compile("\\boffset: (\\d+) .*endTxnMarker: (COMMIT|ABORT) coordinatorEpoch: (\\d+)");
@@ -154,7 +152,7 @@ final class LogFilesIT {
                                             "transactionTimeoutMs",
                                             "transactionLastUpdateTimestampMs",
                                             "transactionStartTimestampMs")
-                                    + STATES.get(value.path("transactionStatus").asInt())
+                                    + value.path("transactionStatus").asText()
                                     + partitions(value));
         }
         if (key.has("topic")) {

@@ -72,7 +72,7 @@ final class PreallocationIT {
             assertAppendsWithoutATail(broker);
             await("the warning")
                     .atMost(JavaClients.LIMIT)
-                    .until(() -> broker.log().contains("Segments are not preallocated"));
+                    .until(() -> broker.log().contains("the C library cannot be called"));
         }
     }
 

@@ -83,11 +83,18 @@ public final class ReadOnly {
         return StandbyMarks.link(image)
                 .filter(link -> {
                     PairRole role = StandbyMarks.role(image, link.primaryId());
-                    boolean isOfPrimary = image.state().has(StateParts.COPIED_GROUPS, group)
-                            || (!mark.isCopy() && role.epoch().number() > 0);
-                    return role.refusesClients() || (role.kind() == PairRole.Kind.STANDBY && isOfPrimary);
+                    boolean wasPrimary = !mark.isCopy() && role.epoch().number() > 0;
+                    return role.refusesClients()
+                            || image.state().has(StateParts.COPIED_GROUPS, group)
+                            || (role.kind() == PairRole.Kind.STANDBY && wasPrimary);
                 })
                 .map(link -> copiedGroup(link, group) + ", or read here with another group.");
+    }
+
+    /** Whether a standby sets a group's offsets in a topic even while the group has members. Those members can neither commit nor take jobs there. */
+    public static boolean copiesOffsets(ClusterImage image, String group, String topic) {
+        return StandbyMarks.of(image, topic).role() == CopyMark.Role.COPY
+                && image.state().has(StateParts.COPIED_GROUPS, group);
     }
 
     /**
@@ -120,9 +127,9 @@ public final class ReadOnly {
 
     /** Whether a transaction that has written to a topic cannot commit. It can during a planned switch, which still copies its markers. */
     public static boolean refusesCommits(ClusterImage image, String topic) {
-        // With a link of all topics, each offset in a former primary belongs to a read-only topic.
+        // The coordinator of a transaction does not know the topics of its offsets, which may be read-only.
         boolean hasRefusedOffsets = topic.equals(Topic.GROUP_METADATA_TOPIC_NAME)
-                && linkOfFormerPrimary(image).filter(StandbyLink::hasAllTopics).isPresent();
+                && linkOfFormerPrimary(image).isPresent();
         return (hasRefusedOffsets || StandbyMarks.of(image, topic).isReadOnly())
                 && StandbyMarks.link(image)
                         .filter(link ->

@@ -66,15 +66,10 @@ public record AlterShareGroupOffsetsHandler(ShareGroupOffsets offsets)
                         : CompletableFuture.completedFuture(error(failure)));
     }
 
-    /**
-     * Members get no jobs from a read-only topic, so they use none of its offsets. A standby therefore copies the offsets of a queue whose workers
-     * are already waiting there.
-     */
+    /** A standby copies the offsets of a queue also while the queue has members. */
     private CompletableFuture<Errors> addPartitions(ClusterImage image, String groupId, List<ShareStateTopic> topics) {
         boolean areUnused = !topics.isEmpty()
-                && topics.stream()
-                        .allMatch(topic ->
-                                ReadOnly.group(image, groupId, topic.name()).isPresent());
+                && topics.stream().allMatch(topic -> ReadOnly.copiesOffsets(image, groupId, topic.name()));
         List<CompletableFuture<ShareGroupPartitions>> changes = areUnused
                 ? topics.stream()
                         .map(topic -> offsets.groups().addSharePartitions(groupId, topic))

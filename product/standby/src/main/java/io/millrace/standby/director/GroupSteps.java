@@ -37,6 +37,7 @@ import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
@@ -189,10 +190,12 @@ final class GroupSteps {
         Set<String> refused = new TreeSet<>();
         for (GroupEdit edit : edits) {
             GroupProgress group = edit.set();
-            if (tryDelete(edit)
-                    && new GroupCopy(admin(), clusters.changes, clusters.warnings).overwrite(positions(group))) {
+            boolean isDeleted = tryDelete(edit);
+            boolean isSet = new GroupCopy(admin(), clusters.changes, clusters.warnings).overwrite(positions(group));
+            if (isSet) {
                 jobs.write(group);
-            } else {
+            }
+            if (!isDeleted || !isSet) {
                 refused.add(group.name());
             }
         }
@@ -236,8 +239,18 @@ final class GroupSteps {
                         group.positions(), position -> new OffsetAndMetadata(position.offset(), position.metadata()))));
     }
 
-    /** Only consumer groups allow it. The others then refuse their edit again, which the status shows. */
-    void removeMembers(String group) {
+    /** Only consumer groups allow it. A list of the groups spares a request for each one without members. */
+    void removeMembers(List<String> groups) {
+        Set<String> names = Set.copyOf(groups);
+        AdminResponses.await(admin().listGroups(ListGroupsOptions.forConsumerGroups())
+                        .all())
+                .stream()
+                .filter(group ->
+                        names.contains(group.groupId()) && !group.groupState().equals(Optional.of(GroupState.EMPTY)))
+                .forEach(group -> removeMembers(group.groupId()));
+    }
+
+    private void removeMembers(String group) {
         try {
             AdminResponses.await(
                     admin().removeMembersFromConsumerGroup(group, new RemoveMembersFromConsumerGroupOptions())

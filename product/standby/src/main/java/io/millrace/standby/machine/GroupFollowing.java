@@ -95,7 +95,7 @@ final class GroupFollowing {
     /**
      * Starts the primary's groups at the beginning of the copies in which they have no offset here. A forced promotion keeps the records that have
      * arrived since the saved cut, and a group without an offset could skip them. The real offsets wait for a cut, because they may belong to its
-     * transactions. Brokers accept such a first offset also while the group has members here.
+     * transactions.
      *
      * @param then gets these groups with the positions that they have here
      */
@@ -191,7 +191,15 @@ final class GroupFollowing {
                 then);
     }
 
-    /** The copied groups have no members here. Feature level 11 does not know which they are. */
+    /** A member here has a position of its own, which it could not commit. It joins again, and then starts at the primary's offset. */
+    static Step restartMembers(Situation at, Supplier<Step> then) {
+        List<String> copied = at.image().state().keys(StateParts.COPIED_GROUPS).stream()
+                .sorted()
+                .toList();
+        return copied.isEmpty() ? then.get() : new Step.RemoveMembers(copied, then);
+    }
+
+    /** Feature level 11 does not know which groups are copied. */
     static Step renew(Situation at, Supplier<Step> then) {
         return readOwn(
                 at,

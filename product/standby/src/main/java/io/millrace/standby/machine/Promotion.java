@@ -86,7 +86,8 @@ final class Promotion {
                     mark,
                     new CopyMark(CopyMark.Role.WRITABLE, mark.sourceId(), mark.sourceEpoch(), rewind)));
         }
-        return at.become(Optional.of(at.link.in(StandbyLink.Phase.PROMOTED)), marks, promotedRole(at));
+        return GroupFollowing.restartMembers(
+                at, () -> at.become(Optional.of(at.link.in(StandbyLink.Phase.PROMOTED)), marks, promotedRole(at)));
     }
 
     /** Aborts the transactions that the primary had left open, and removes what only a standby needs. */

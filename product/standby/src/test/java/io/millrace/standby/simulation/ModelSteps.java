@@ -313,13 +313,14 @@ final class ModelSteps {
             own.keepSaved(partition -> !edit.set().positions().containsKey(partition));
             return true;
         }
-        if (own.running.contains(name) && !isAcceptedBesideMembers(edit)) {
+        boolean hasMembers = own.running.contains(name);
+        if (hasMembers && !isAcceptedBesideMembers(edit)) {
             return false;
         }
         edit.set().positions().keySet().forEach(partition -> log(own, partition));
         Map<TopicPartition, GroupProgress.Position> positions =
                 own.disk.groups.computeIfAbsent(name, _ -> new HashMap<>());
-        if (pair.bug != PairBug.DELETED_GROUPS_STAY) {
+        if (!hasMembers && pair.bug != PairBug.DELETED_GROUPS_STAY) {
             positions.keySet().removeAll(edit.deleted());
         }
         edit.set()
@@ -336,19 +337,14 @@ final class ModelSteps {
             own.disk.groups.remove(name);
             own.disk.received.remove(name);
         }
-        return true;
+        return !hasMembers || edit.deleted().isEmpty();
     }
 
-    /** A consumer group takes its first offsets, and a queue any offsets of topics from which its members get no jobs. */
     private boolean isAcceptedBesideMembers(GroupEdit edit) {
-        String name = edit.set().name();
         return pair.bug != PairBug.GROUPS_WITH_MEMBERS_GET_NO_OFFSETS
-                && edit.deleted().isEmpty()
                 && edit.set().positions().keySet().stream()
-                        .allMatch(partition -> edit.set().isShare()
-                                ? ReadOnly.group(own.image(), name, partition.topic())
-                                        .isPresent()
-                                : !own.disk.groups.getOrDefault(name, Map.of()).containsKey(partition));
+                        .allMatch(partition ->
+                                ReadOnly.copiesOffsets(own.image(), edit.set().name(), partition.topic()));
     }
 
     /**

@@ -76,6 +76,9 @@ final class PairChecks {
 
     void written(ModelCluster cluster, TopicPartition partition, Entry entry) {
         writtenMs.put(entry.id(), pair.nowMs);
+        if (committedMs.containsKey(entry.transaction())) {
+            excused.add(entry.transaction()); // older disks have reopened it, and the standby may have its first commit
+        }
         byTransaction
                 .computeIfAbsent(entry.transaction(), _ -> new ArrayList<>())
                 .add(new Written(partition, cluster.disk.origins.getOrDefault(partition.topic(), ""), entry));

@@ -249,8 +249,10 @@ class PairRacesTest {
     @Test
     void groupWithMembersInTheStandbyIsNotCountedInEachRound() {
         var _ = rounds();
-        west.running.add("billing");
         commit("billing", 1);
+        var _ = rounds();
+        west.running.add("billing");
+        assertThat(east.deleteGroup("billing")).isTrue();
         var _ = rounds();
         assertThat(rounds()).noneMatch(Step.Count.class::isInstance);
     }

@@ -232,7 +232,7 @@ final class PairSimulation {
         ModelLog log = cluster.log(partition);
         if (cluster.mark(partition.topic()).isCopy()) {
             tryOut(cluster, group, partition);
-        } else if (random.nextInt(4) == 0) {
+        } else if (random.nextInt(4) == 0 && (hasEpochs || cluster.link().isEmpty())) {
             consumeInTransaction(cluster, partition);
         } else if (random.nextInt(16) == 0 && cluster.link().isEmpty()) {
             commitForTheFirstTime(cluster, partition);
@@ -285,7 +285,7 @@ final class PairSimulation {
             return;
         }
         pair.trace(() -> group + " commits in " + partition + " of " + primary);
-        if (random.nextBoolean()) {
+        if (random.nextBoolean() && hasEpochs) {
             standby.running.add(group); // its members there read another topic
         }
         standby.director.finishRound();

@@ -7,6 +7,7 @@ import io.millrace.standby.machine.GroupEdit;
 import io.millrace.standby.machine.GroupProgress;
 import io.millrace.standby.machine.SavedCut;
 import io.millrace.standby.machine.Step;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -42,7 +43,11 @@ final class StepTexts {
             case Step.Purge each -> "purges " + sorted(each.starts());
             case Step.EditGroups each ->
                 "edits " + each.edits().stream().map(StepTexts::text).collect(Collectors.joining("; "));
-            case Step.RemoveMembers each -> "removes the members of " + each.groups();
+            case Step.RemoveMembers each -> {
+                List<String> running =
+                        each.groups().stream().filter(cluster.running::contains).toList();
+                yield running.isEmpty() ? "" : "removes the members of " + running;
+            }
             case Step.DeleteTopics each ->
                 "deletes " + each.topics().stream().map(TopicImage::name).toList();
             default -> "";

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -232,42 +233,59 @@ class StandbyCleanupIT {
     }
 
     @Test
-    void plannedSwitchWaitsForAGroupThatHasMembersInTheStandby() {
+    void groupWithAMemberInTheStandbyContinuesAtThePrimarysOffset() {
         var partition = new TopicPartition("orders", 0);
         try (var primary = Region.single("members-primary");
                 var standby = Region.single("members-standby");
                 Admin admin = primary.clients().admin();
                 Admin own = standby.clients().admin()) {
-            primary.write("orders", List.of("a", "b"));
+            primary.write("orders", List.of("a", "b", "c"));
             standby.follow(primary, "--topic", "orders");
             standby.awaitCut();
-            try (var _ = member(standby, "orders")) {
+            try (var member = member(standby, "orders")) {
+                member.seek(partition, 3);
+                member.commitSync();
                 done(admin.alterConsumerGroupOffsets("billing", Map.of(partition, new OffsetAndMetadata(1)))
                         .all());
-                // Without an offset, the group would skip records after a failover.
-                Awaitility.await()
-                        .atMost(Region.LIMIT)
-                        .until(() -> done(own.listConsumerGroupOffsets("billing")
-                                        .partitionsToOffsetAndMetadata())
-                                .containsKey(partition));
-                done(admin.alterConsumerGroupOffsets("billing", Map.of(partition, new OffsetAndMetadata(2)))
-                        .all());
+                standby.awaitCut();
+                assertThat(done(own.listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata())
+                                .values())
+                        .extracting(OffsetAndMetadata::offset)
+                        .containsExactly(1L);
+
+                assertThat(standby.millrace("standby", "promote", "--force")
+                                .assertSucceeded()
+                                .out())
+                        .contains("--rewind --topic orders\n");
+
+                List<String> values = new ArrayList<>();
+                Awaitility.await().atMost(Region.LIMIT).pollInSameThread().untilAsserted(() -> {
+                    member.poll(Duration.ofMillis(100)).forEach(next -> values.add(next.value()));
+                    assertThat(values).containsExactly("b", "c");
+                });
+            }
+        }
+    }
+
+    @Test
+    void plannedSwitchWaitsForADeletedGroupThatHasMembersInTheStandby() {
+        try (var primary = Region.single("deleted-primary");
+                var standby = Region.single("deleted-standby");
+                Admin admin = primary.clients().admin()) {
+            primary.write("orders", List.of("a"));
+            done(admin.alterConsumerGroupOffsets(
+                            "billing", Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(1)))
+                    .all());
+            standby.follow(primary);
+            standby.awaitCut();
+            try (var _ = member(standby, "orders")) {
+                done(admin.deleteConsumerGroups(List.of("billing")).all());
 
                 standby.awaitStatus("These groups do not get the primary's offsets", "billing");
                 assertThat(standby.millrace("doctor").out()).contains("billing");
                 assertThat(standby.millrace("standby", "promote").assertFailed().err())
                         .contains("billing");
             }
-            standby.awaitCut();
-
-            assertThat(standby.millrace("standby", "promote", "--force")
-                            .assertSucceeded()
-                            .out())
-                    .contains("--rewind --topic orders\n");
-            assertThat(done(own.listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata())
-                            .values())
-                    .extracting(OffsetAndMetadata::offset)
-                    .containsExactly(2L);
         }
     }
 }

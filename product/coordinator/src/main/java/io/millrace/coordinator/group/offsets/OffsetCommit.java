@@ -16,13 +16,12 @@ import io.millrace.coordinator.group.state.ClassicGroupState.Stable;
 import io.millrace.coordinator.group.state.Group;
 import io.millrace.coordinator.group.state.GroupResults;
 import io.millrace.coordinator.group.state.GroupShardChange;
-import io.millrace.coordinator.group.state.GroupStore;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ReadOnly;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -34,8 +33,7 @@ import org.apache.kafka.common.requests.OffsetCommitRequest;
 import org.jspecify.annotations.Nullable;
 
 /** Serves OffsetCommit, versions 2 to 10. {@link OffsetRequestValidation} decides whether the client may commit. */
-public record OffsetCommit(
-        GroupConfig config, GroupStore store, OffsetRequestValidation validation, Supplier<ClusterImage> image) {
+public record OffsetCommit(GroupConfig config, OffsetRequestValidation validation, Supplier<ClusterImage> image) {
 
     /** A group that does not exist is created when the offsets are replayed. */
     public CoordinatorResult<GroupShardCommand, GroupShardChange> commit(
@@ -43,7 +41,7 @@ public record OffsetCommit(
         OffsetCommitRequestData request = command.request();
         Errors error =
                 validation.validateCommit(group, request, command.client().apiVersion());
-        if (error != Errors.NONE && !(error == Errors.UNKNOWN_MEMBER_ID && isFirstCommitOfBroker(command))) {
+        if (error != Errors.NONE && !(error == Errors.UNKNOWN_MEMBER_ID && isCopiedByStandby(command))) {
             return GroupResults.reply(command.replyHandle(), OffsetCommitRequest.getErrorResponse(request, error));
         }
         PreparedCommit commit = prepare(request, now.wallMs());
@@ -57,18 +55,12 @@ public record OffsetCommit(
         return GroupResults.atomic(GroupResults.logged(commit.offsets()), command.replyHandle(), commit.response());
     }
 
-    /**
-     * A broker may give a group with members the offsets that it lacks, because that moves no offset of theirs. A standby does so for a group of
-     * its primary, which would otherwise skip records after a failover.
-     */
-    private boolean isFirstCommitOfBroker(CommitOffsets command) {
-        var offsets = new VisibleOffsets(store, image.get());
-        String groupId = command.request().groupId();
+    /** A standby gives a group the primary's offsets also while the group has members, or it could skip records after a failover. */
+    private boolean isCopiedByStandby(CommitOffsets command) {
+        OffsetCommitRequestData request = command.request();
         return command.client().isBroker()
-                && command.request().topics().stream()
-                        .allMatch(topic -> topic.partitions().stream()
-                                .map(partition -> new TopicPartition(topic.name(), partition.partitionIndex()))
-                                .allMatch(partition -> offsets.get(groupId, partition) == null));
+                && request.topics().stream()
+                        .allMatch(topic -> ReadOnly.copiesOffsets(image.get(), request.groupId(), topic.name()));
     }
 
     /** Whether the commit counts as a heartbeat of a classic member. */

@@ -107,7 +107,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard<GroupShardC
         this.streamsGroups = new StreamsGroupHandler(store, contextSource, config.streams());
         this.handlers = List.of(classicGroups, consumerGroups, shareGroups, streamsGroups);
         OffsetRequestValidation validation = new OffsetRequestValidation(contextSource);
-        this.offsetCommit = new OffsetCommit(config, store, validation, contextSource.image());
+        this.offsetCommit = new OffsetCommit(config, validation, contextSource.image());
         this.txnOffsetCommit = new TxnOffsetCommit(offsetCommit, validation);
         this.offsetFetch = new OffsetFetch(store, validation, contextSource.image());
         this.offsetExpiration = new OffsetExpiration(config);

@@ -8,6 +8,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.server.BrokerServer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,11 +59,11 @@ class NamedListenersTest {
     @Test
     void addPrintsTheAddressOfTheFirstListenerWhicheverItHasAsked() throws IOException {
         try (var first = start("first", BOTH, Map.of())) {
-            var outside = new InProcessCommands("--timeout 60 --bootstrap 127.0.0.1:"
-                    + first.addresses().get("EXTERNAL").getPort());
-            assertThat(outside.run("cluster add"))
-                    .contains("--join 127.0.0.1:"
-                            + first.addresses().get("INTERNAL").getPort() + ' ');
+            List<String> addresses = first.addresses().values().stream()
+                    .map(address -> "127.0.0.1:" + address.getPort())
+                    .toList();
+            var outside = new InProcessCommands("--timeout 60 --bootstrap " + addresses.getLast());
+            assertThat(outside.run("cluster add")).contains("--join " + addresses.getFirst() + ' ');
         }
     }
 

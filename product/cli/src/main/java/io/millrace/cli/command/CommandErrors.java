@@ -76,14 +76,7 @@ public final class CommandErrors {
                         ExitCode.FAILED,
                         e,
                         "This cluster gives the queue no jobs, because it is not the primary. 'millrace standby status' names the primary.");
-            case OutOfMemoryError e ->
-                failure(
-                        ExitCode.FAILED,
-                        e,
-                        "The command has stopped, because its heap of "
-                                + (Runtime.getRuntime().maxMemory() >> 20)
-                                + " MB is too small. Run it again with more, such as MILLRACE_JAVA_OPTS=-Xmx"
-                                + Math.ceilDiv(4 * Runtime.getRuntime().maxMemory(), 1 << 30) + "g.");
+            case OutOfMemoryError e -> failure(ExitCode.FAILED, e, explainHeap());
             case ConfigException e -> failure(ExitCode.USAGE, e, message + '.');
             case Throwable e
             when isUnreadableBatch(e) ->
@@ -112,6 +105,13 @@ public final class CommandErrors {
     /** Kafka's client wraps the failure of a {@link SavedLogin} several times. */
     private static @Nullable Throwable loginFailure(@Nullable Throwable failure) {
         return failure == null || failure instanceof CliException ? failure : loginFailure(failure.getCause());
+    }
+
+    private static String explainHeap() {
+        long bytes = Runtime.getRuntime().maxMemory();
+        return "The command has stopped, because its heap of " + (bytes >> 20)
+                + " MB is too small. Run it again with more, such as MILLRACE_JAVA_OPTS=-Xmx"
+                + Math.ceilDiv(4 * bytes, 1 << 30) + "g.";
     }
 
     private static String explainHandshake(Throwable cause) {

@@ -96,11 +96,8 @@ class StandbyCleanupIT {
                     .ignoreExceptions()
                     .until(() -> {
                         worker.poll(Duration.ofMillis(100));
-                        return !done(own.describeShareGroups(List.of("workers"))
-                                        .describedGroups()
-                                        .get("workers"))
-                                .members()
-                                .isEmpty();
+                        return done(own.describeShareGroups(List.of("workers")).all()).values().stream()
+                                .anyMatch(group -> !group.members().isEmpty());
                     });
 
             done(admin.alterShareGroupOffsets("workers", Map.of(partition, 1L)).all());

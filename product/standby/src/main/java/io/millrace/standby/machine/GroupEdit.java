@@ -1,6 +1,8 @@
 package io.millrace.standby.machine;
 
+import com.google.common.collect.Maps;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +24,12 @@ public record GroupEdit(Set<TopicPartition> deleted, GroupProgress set) {
                                         .filter(position -> position.offset()
                                                 <= each.getValue().offset())
                                         .isPresent());
+    }
+
+    /** Returns an edit that moves the offsets to 0 instead of deleting them. A group skips no record from there. */
+    GroupEdit resettingDeleted() {
+        var start = new GroupProgress.Position(0, "", List.of());
+        return new GroupEdit(Set.of(), new GroupProgress(set.name(), set.isShare(), Maps.toMap(deleted, _ -> start)));
     }
 
     /** Returns the edit that gives a group the wanted positions in some partitions, unless it has them. */

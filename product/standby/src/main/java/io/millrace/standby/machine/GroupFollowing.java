@@ -72,7 +72,13 @@ final class GroupFollowing {
                             .toList();
                     Supplier<Step> apply = () -> edit(edits, refused -> {
                         at.found.groupsBehind = refused;
-                        return at.storeNewer(gone, then);
+                        // Members keep offsets from being deleted. The primary may be lost before they stop.
+                        List<GroupEdit> resets = edits.stream()
+                                .filter(edit -> refused.contains(edit.set().name())
+                                        && !edit.deleted().isEmpty())
+                                .map(GroupEdit::resettingDeleted)
+                                .toList();
+                        return edit(resets, _ -> at.storeNewer(gone, then));
                     });
                     return needsCount(at, present, edits)
                             ? PeerContact.raiseCount(at, count -> PeerContact.requireHistory(at, count, apply))

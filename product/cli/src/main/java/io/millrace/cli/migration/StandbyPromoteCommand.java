@@ -221,7 +221,7 @@ final class StandbyPromoteCommand extends StandbySubcommand {
         if (!topics.isEmpty()) {
             err().println(
                             "A promotion undoes these changes, which this cluster still delays. The other cluster does not get deleted records back."
-                                    + " Groups and queues keep the primary's offsets, also if those have passed deleted records: to read such records, use 'millrace group reset'.");
+                                    + " Groups and queues keep the primary's offsets, also if those have passed deleted records: to read such records, use 'millrace group reset GROUP --from START'.");
             topics.forEach(topic -> err().println("  " + topic.name() + ": " + Table.printable(topic.heldBack())));
             err().flush();
         }

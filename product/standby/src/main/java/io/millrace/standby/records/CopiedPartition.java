@@ -245,7 +245,7 @@ final class CopiedPartition {
             if (!matches) {
                 stop("The primary has another record at offset " + (end - 1)
                         + ". It has lost records, or has compacted them under an earlier policy, or this cluster has taken records after a start"
-                        + " from older disks. This cluster may have the only copy of its records, which 'millrace backup' saves."
+                        + " from older disks. This cluster may have the only copy of its records, which 'millrace backup PATH' saves."
                         + ADVICE);
                 return Optional.empty();
             }

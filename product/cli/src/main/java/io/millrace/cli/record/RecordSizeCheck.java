@@ -21,6 +21,7 @@ final class RecordSizeCheck {
     private final ClientOptions client;
     private final boolean isCompressed;
     private int limit = UNCHECKED_BYTES;
+    private boolean isLimitRead;
     private boolean isLastOneAlone;
 
     /** @param compression the command's type, unless a client property replaces it */
@@ -41,9 +42,10 @@ final class RecordSizeCheck {
                         SendBacklog.size(next.value()),
                         next.headers().toArray());
         // The limit may have been raised since the command has read it. A compressed record does not need to fit it.
-        if (bytes > limit && (!isCompressed || limit == UNCHECKED_BYTES)) {
+        if (bytes > limit && (!isCompressed || !isLimitRead)) {
             producer.partitionsFor(next.topic()); // creates a missing topic, as its first record would
             limit = ProduceBatchSize.topicLimit(client, next.topic()).orElse(Integer.MAX_VALUE);
+            isLimitRead = true;
         }
         if (isCompressed) {
             // Such a record gets a batch of its own, and the broker decides whether that fits.

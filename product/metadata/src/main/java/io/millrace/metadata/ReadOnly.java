@@ -7,7 +7,6 @@ import java.util.Collection;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.internals.Topic;
 
 /**
  * Says what clients cannot change, and why. Handlers, limits and the registry ask here, so that they need not know the standby. A partition
@@ -125,16 +124,21 @@ public final class ReadOnly {
                 .filter(link -> StandbyMarks.role(image, link.primaryId()).refusesClients());
     }
 
-    /** Whether a transaction that has written to a topic cannot commit. It can during a planned switch, which still copies its markers. */
+    /** Whether a transaction that has written to a topic cannot commit. */
     public static boolean refusesCommits(ClusterImage image, String topic) {
-        // The coordinator of a transaction does not know the topics of its offsets, which may be read-only.
-        boolean hasRefusedOffsets = topic.equals(Topic.GROUP_METADATA_TOPIC_NAME)
-                && linkOfFormerPrimary(image).isPresent();
-        return (hasRefusedOffsets || StandbyMarks.of(image, topic).isReadOnly())
-                && StandbyMarks.link(image)
-                        .filter(link ->
-                                StandbyMarks.role(image, link.primaryId()).kind() != PairRole.Kind.YIELDING)
-                        .isPresent();
+        return StandbyMarks.of(image, topic).isReadOnly() && !isYielding(image);
+    }
+
+    /** Whether a transaction that has sent an offset of a group in a topic cannot commit. */
+    public static boolean refusesCommits(ClusterImage image, String group, String topic) {
+        return group(image, group, topic).isPresent() && !isYielding(image);
+    }
+
+    /** Open transactions can commit during a planned switch, which still copies their markers and offsets. */
+    private static boolean isYielding(ClusterImage image) {
+        return StandbyMarks.link(image)
+                .filter(link -> StandbyMarks.role(image, link.primaryId()).kind() == PairRole.Kind.YIELDING)
+                .isPresent();
     }
 
     /** Whether a copy has no cleanup policy, because it delays the primary's change of the policy. An operator can then choose one. */

@@ -287,7 +287,7 @@ final class StandaloneServices implements AutoCloseable {
                 StorageLimit.NONE,
                 BYTES_MAX,
                 new FetchSessions(COUNT_MAX, StateBudget.unlimited(StateKind.FETCH_SESSIONS))));
-        handlers.addAll(TransactionApis.handlers(metadata, producerIds, transactions, groups));
+        handlers.addAll(TransactionApis.handlers(metadata, producerIds, transactions, groups, requests));
         handlers.add(new WriteTxnMarkersHandler(replicas, new LocalMarkerWriter(groups)));
         handlers.add(new ApiVersionsHandler(StandaloneBroker.ID, List.copyOf(handlers), metadata::image));
         var guarded = AccessGuard.before(handlers, metadata::image, config::autoCreatesTopics);

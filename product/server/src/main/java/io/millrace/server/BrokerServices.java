@@ -12,6 +12,7 @@ import io.millrace.broker.groups.ShardElections;
 import io.millrace.broker.verification.TransactionVerifier;
 import io.millrace.coordinator.transaction.TransactionCoordinator;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.protocol.BrokerRequests;
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.replication.Replication;
 import io.millrace.replication.validation.SchemaValidator;
@@ -29,7 +30,8 @@ public record BrokerServices(
         Replication replication,
         TransactionCoordinator transactions,
         ProducerIds producerIds,
-        TransactionVerifier verifier) {
+        TransactionVerifier verifier,
+        BrokerRequests brokers) {
 
     /** All handlers except those for ApiVersions and for the metadata quorum, which simulated brokers do not have. */
     public List<ApiHandler<?>> handlers(
@@ -55,8 +57,8 @@ public record BrokerServices(
                 storage,
                 settings.fetchBytesMax(),
                 new FetchSessions(settings.fetchSessionsMax(), fetchSessions)));
-        handlers.addAll(
-                TransactionApis.handlers(components.metadata(), producerIds, transactions, components.groups()));
+        handlers.addAll(TransactionApis.handlers(
+                components.metadata(), producerIds, transactions, components.groups(), brokers));
         return handlers;
     }
 

@@ -422,7 +422,8 @@ final class BrokerStartup {
                 brokers.replication(),
                 coordinators.transactions(producerIds, transactionRequests),
                 producerIds,
-                new TransactionVerifier(transactionRequests, metadata.log()::image));
+                new TransactionVerifier(transactionRequests, metadata.log()::image),
+                transactionRequests);
         opened.add(services.components().groups());
         opened.add(services.transactions());
         return services;

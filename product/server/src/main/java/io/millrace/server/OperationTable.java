@@ -34,6 +34,7 @@ import io.millrace.broker.api.topics.ReassignOperation;
 import io.millrace.broker.changes.ResetOffsetsOperation;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationDispatcher;
+import io.millrace.broker.transactions.ListPendingOffsetsOperation;
 import io.millrace.insight.activity.BrokerActivity;
 import io.millrace.insight.activity.VerifyOperation;
 import io.millrace.metadata.BrokerRegistration;
@@ -128,6 +129,7 @@ final class OperationTable {
         all.add(new FreeTopicOperation(log, settings.deleteTopics()));
         all.add(new GiveUpOperation(brokers.replication()));
         all.add(new ListDeadLettersOperation(shares.requests()));
+        all.add(new ListPendingOffsetsOperation(log, services.components().groups()));
         all.add(new ListUnfinishedJobsOperation(shares.coordinator()));
         all.add(new MaintenanceOperation(log));
         all.add(new MoveOperation(log, false));

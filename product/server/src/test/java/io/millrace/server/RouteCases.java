@@ -204,7 +204,7 @@ final class RouteCases {
                 DescribeLogin DescribeRecordTimes FindReadEnds Report.dependencies Reassign ResetOffsets PurgeCopy
                 CommitTable DeleteTable DescribeTables
                 ChangeConnector DescribeConnectors DescribeConnectorOffsets ListConnectorClasses ValidateConnector CompareConnector
-                CreateStandby DescribeStandby PromoteStandby DescribePrimary DescribeReadOnly
+                CreateStandby DescribeStandby PromoteStandby DescribePrimary DescribeReadOnly ListPendingOffsets
                 AnnounceRole DescribeEarlierCompaction CountCopy CheckOtherCluster CheckWayBack ReadFinishedJobs TakeCut CutStep
                 FindRecords FindInLogs
                 Restore RestorePointStep FindObjects VerifyObjects VerifyLogs Report.balance Report.brokers Report.changes Report.clients

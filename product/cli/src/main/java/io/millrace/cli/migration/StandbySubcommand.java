@@ -83,8 +83,9 @@ abstract class StandbySubcommand extends ResultCommand {
                 ? "A forced promotion can lose the transactions that were open, and"
                 : String.format(
                         Locale.ROOT,
-                        "A forced promotion can lose %,d records that the primary had at the last contact, and",
-                        atRisk);
+                        "A forced promotion can lose %,d %s that the primary had at the last contact, and",
+                        atRisk,
+                        atRisk == 1 ? "record" : "records");
         if (status.lagMs() == StandbyStatus.UNKNOWN) {
             return status.topics().equals(status.stoppedTopics())
                             && status.state().equals(StandbyStatus.STARTING)

@@ -3,6 +3,7 @@ package io.millrace.coordinator.group;
 import io.millrace.coordinator.ShardElectionListener;
 import io.millrace.coordinator.group.record.ShareStateTopic;
 import io.millrace.coordinator.group.share.ShareGroupPartitions;
+import io.millrace.coordinator.group.state.PendingOffsets;
 import io.millrace.coordinator.group.streams.StreamsHeartbeat;
 import io.millrace.protocol.TransactionMarker;
 import io.millrace.storage.TransactionVerificationState;
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * Coordinates the groups whose shards this broker leads. All methods are safe for any thread and do not block.
  *
  * <p>Errors are part of the responses: NOT_COORDINATOR if another broker leads the group's shard,
- * COORDINATOR_LOAD_IN_PROGRESS while the shard is loaded. Futures fail only because of bugs.
+ * COORDINATOR_LOAD_IN_PROGRESS while the shard is loaded. Unless a method says otherwise, futures fail only because of bugs.
  */
 public interface GroupCoordinator extends ShardElectionListener, AutoCloseable {
     /** Returns the partition of {@code __consumer_offsets} that stores the group. */
@@ -113,6 +114,9 @@ public interface GroupCoordinator extends ShardElectionListener, AutoCloseable {
      */
     CompletableFuture<OffsetCommitResponseData> commitInTransaction(
             GroupClient client, TransactionalProducer producer, OffsetCommitRequestData request);
+
+    /** Returns the offsets that the open transactions of some producers have committed in a shard. Fails with the shard's error. */
+    CompletableFuture<List<PendingOffsets.OfProducer>> pendingOffsets(int shard, Set<Long> producerIds);
 
     /** Returns the committed offsets of one group. Returns all of them if the topics of the request are null. */
     CompletableFuture<OffsetFetchResponseGroup> fetchOffsets(

@@ -8,6 +8,7 @@ import io.millrace.coordinator.group.GroupCoordinator.TransactionalProducer;
 import io.millrace.coordinator.group.consumer.ScheduledCheck;
 import io.millrace.coordinator.group.record.ShareStateTopic;
 import io.millrace.coordinator.group.share.ShareGroupPartitions;
+import io.millrace.coordinator.group.state.PendingOffsets;
 import io.millrace.coordinator.group.streams.StreamsHeartbeat;
 import java.util.List;
 import java.util.Set;
@@ -105,6 +106,10 @@ public sealed interface GroupShardCommand {
             implements GroupShardCommand {}
 
     record StreamsDescribe(String groupId, ReplyHandle<StreamsGroupDescribeResponseData.DescribedGroup> replyHandle)
+            implements GroupShardCommand {}
+
+    /** Lists the offsets that the open transactions of some producers have committed. */
+    record ListPendingOffsets(Set<Long> producerIds, ReplyHandle<ShardList<PendingOffsets.OfProducer>> replyHandle)
             implements GroupShardCommand {}
 
     /** Finds the partitions of a share group that have delivery state. */

@@ -1,6 +1,8 @@
 package io.millrace.standby.director;
 
+import io.millrace.api.standby.ListPendingOffsetsCall;
 import io.millrace.client.AdminResponses;
+import io.millrace.client.ClusterAdmin;
 import io.millrace.client.OffsetReader;
 import io.millrace.client.Pieces;
 import io.millrace.client.TransactionListings;
@@ -10,12 +12,15 @@ import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.TransactionMarker;
 import io.millrace.standby.machine.Step;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
@@ -26,6 +31,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.internals.Topic;
 
 /** Reads the logs of both clusters, and ends their transactions. Used by the director's thread. */
@@ -102,18 +108,32 @@ record LogSteps(Clusters clusters) {
                         AdminResponses.await(admin.fenceProducers(piece).all()));
     }
 
-    Set<Step.OpenTransaction> offsetTransactions(Step.Side side) {
-        Admin admin = clusters.of(side).admin();
-        return transactionalIds(admin, new ListTransactionsOptions().filterStates(Set.of(TransactionState.ONGOING)))
-                .stream()
+    Set<Long> offsetTransactions(Step.Side side, BiPredicate<String, String> counts) {
+        ClusterAdmin admin = clusters.of(side).admin();
+        Map<Integer, List<Long>> byShard = new HashMap<>();
+        transactionalIds(admin, new ListTransactionsOptions().filterStates(Set.of(TransactionState.ONGOING))).stream()
                 .flatMap(piece ->
                         AdminResponses.await(admin.describeTransactions(piece).all()).values().stream())
-                .filter(transaction -> transaction.topicPartitions().stream()
-                        .anyMatch(partition -> partition.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME)))
-                .map(transaction -> new Step.OpenTransaction(
-                        transaction.producerId(),
-                        transaction.transactionStartTimeMs().orElse(0)))
+                .forEach(transaction -> transaction.topicPartitions().stream()
+                        .filter(partition -> partition.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME))
+                        .forEach(shard -> byShard.computeIfAbsent(shard.partition(), _ -> new ArrayList<>())
+                                .add(transaction.producerId())));
+        return byShard.entrySet().stream()
+                .flatMap(shard -> withOffsets(
+                        admin, new ListPendingOffsetsCall.Request(shard.getKey(), shard.getValue()), counts))
                 .collect(Collectors.toSet());
+    }
+
+    /** A broker of version 1.2 does not tell the groups and topics, so all its transactions with offsets count. */
+    private static Stream<Long> withOffsets(
+            ClusterAdmin admin, ListPendingOffsetsCall.Request request, BiPredicate<String, String> counts) {
+        try {
+            return admin.call(ListPendingOffsetsCall.TYPE, request).offsets().stream()
+                    .filter(offset -> counts.test(offset.group(), offset.topic()))
+                    .map(ListPendingOffsetsCall.PendingOffset::producerId);
+        } catch (UnsupportedVersionException previousRelease) {
+            return request.producerIds().stream();
+        }
     }
 
     /** Returns the ids in pieces, each for one request. */

@@ -49,7 +49,8 @@ final class StepExecutor {
             case Step.FindTimes each -> with(logs.offsetsAt(each.timesMs()), each.then());
             case Step.ReadSizes each -> with(logs.sizes(), each.then());
             case Step.ReadProducers each -> with(clusters.of(each.side()).producers(each.partitions()), each.then());
-            case Step.FindOffsetTransactions each -> with(logs.offsetTransactions(each.side()), each.then());
+            case Step.FindOffsetTransactions each ->
+                with(logs.offsetTransactions(each.side(), each.counts()), each.then());
             case Step.FindCommits each -> with(logs.firstCommits(each.ranges()), each.then());
             case Step.Fence each -> after(() -> logs.fence(each.side(), each.producerIds()), each.then());
             case Step.Abort each -> after(() -> logs.abort(each.transactions()), each.then());

@@ -1,6 +1,5 @@
 package io.millrace.standby.machine;
 
-import com.google.common.collect.Sets;
 import io.millrace.api.standby.AnnounceRoleCall;
 import io.millrace.api.standby.CreateStandbyCall;
 import io.millrace.api.standby.DescribePrimaryCall;
@@ -13,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,11 +35,11 @@ final class PlannedSwitch {
     /** The ids of the topics that the primary holds at this machine's request. Empty before that request. */
     private Optional<Set<String>> held = Optional.empty();
 
-    /** The start of the time in which open transactions can commit. */
-    private long graceStartMs;
+    /** The start of the time in which open transactions can commit. Empty before the first cut for which the primary holds its topics. */
+    private OptionalLong graceStartMs = OptionalLong.empty();
 
-    /** See {@link #awaitOffsets}. Empty before its first call. */
-    private Optional<Set<Step.OpenTransaction>> withOffsets = Optional.empty();
+    /** See {@link #awaitOffsets}. */
+    private boolean areOffsetsFinal;
 
     /** @param refresh lets the next round read everything again */
     PlannedSwitch(Situation at, CopiedTopics topics, Runnable refresh) {
@@ -84,7 +84,7 @@ final class PlannedSwitch {
                             + ". See 'millrace standby status'. To let the primary go on, run 'millrace standby create --from HOST:PORT' again.");
         }
         return reached.filter(_ -> !topics.lacksPartitions(primary))
-                .map(cut -> withOffsets.filter(Set::isEmpty).isPresent() ? stopIfFinal(cut) : awaitOffsets())
+                .map(cut -> areOffsetsFinal ? stopIfFinal(cut) : awaitOffsets(primary))
                 .orElse(SOON);
     }
 
@@ -107,29 +107,28 @@ final class PlannedSwitch {
                 at.peerLink(), ids, List.of(), Optional.of(at.role.epoch()).filter(_ -> at.hasEpochs(primary)));
         return new Step.Hold(request, () -> {
             held = Optional.of(Set.copyOf(ids));
-            withOffsets = Optional.empty();
+            graceStartMs = OptionalLong.empty();
+            areOffsetsFinal = false;
             refresh.run();
             return Step.End.AGAIN;
         });
     }
 
     /**
-     * A transaction can have offsets of the link's topics, and no record in them. The first cut has shown that all brokers refuse such offsets, so
-     * only the transactions that are open at that time count. The next cut has the offsets that they have committed.
+     * A transaction can have offsets of the link's topics, and no record in them. The first cut has shown that all brokers refuse further ones. When
+     * those transactions have ended, the next cut has the offsets that they have committed.
      */
-    private Step awaitOffsets() {
-        return new Step.FindOffsetTransactions(Step.Side.OTHER, open -> {
-            if (withOffsets.isEmpty()) {
-                graceStartMs = at.now.steadyMs();
-            }
-            Set<Step.OpenTransaction> left = Set.copyOf(Sets.intersection(withOffsets.orElse(open), open));
-            withOffsets = Optional.of(left);
-            return left.isEmpty() ? SOON : fenceAfterGrace(Transactions.producerIds(left));
+    private Step awaitOffsets(Primary primary) {
+        graceStartMs = OptionalLong.of(graceStartMs.orElse(at.now.steadyMs()));
+        Set<String> names = topics.covered(primary).keySet();
+        return new Step.FindOffsetTransactions(Step.Side.OTHER, (_, topic) -> names.contains(topic), open -> {
+            areOffsetsFinal = open.isEmpty();
+            return areOffsetsFinal ? SOON : fenceAfterGrace(open);
         });
     }
 
     private Step fenceAfterGrace(Set<Long> producerIds) {
-        return at.now.steadyMs() - graceStartMs > GRACE_MS
+        return at.now.steadyMs() - graceStartMs.orElseThrow() > GRACE_MS
                 ? new Step.Fence(Step.Side.OTHER, Optional.of(producerIds), () -> SOON)
                 : SOON;
     }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
@@ -87,10 +88,13 @@ public sealed interface Step {
             Side side, List<TopicPartition> partitions, Function<Map<TopicPartition, List<ProducerState>>, Step> then)
             implements Step {}
 
-    /** Finds the open transactions that may commit offsets. Their coordinators do not know for which topics. */
-    record FindOffsetTransactions(Side side, Function<Set<OpenTransaction>, Step> then) implements Step {}
-
-    record OpenTransaction(long producerId, long startMs) {}
+    /**
+     * Finds the ids of the producers whose open transactions have sent certain offsets.
+     *
+     * @param counts gets the group and the topic of an offset
+     */
+    record FindOffsetTransactions(Side side, BiPredicate<String, String> counts, Function<Set<Long>, Step> then)
+            implements Step {}
 
     /** The result has the offset of the first commit marker in each of this cluster's ranges, or else its end. */
     record FindCommits(List<PartitionRange> ranges, Function<Map<TopicPartition, Long>, Step> then) implements Step {}

@@ -46,13 +46,9 @@ final class Transactions {
                         .collect(Collectors.toSet())));
     }
 
-    static Set<Long> producerIds(Set<Step.OpenTransaction> transactions) {
-        return transactions.stream().map(Step.OpenTransaction::producerId).collect(Collectors.toSet());
-    }
-
     /**
-     * Fences all producers of this cluster. If the link has only some topics, the others go on, unless a transaction of theirs has records there.
-     * A rewind also fences the transactions with offsets, which may belong to those topics.
+     * Fences all producers of this cluster. If the link has only some topics, the others go on, unless a transaction of theirs has records or
+     * offsets in a read-only topic.
      */
     static Step fenceOwn(Situation at, Supplier<Step> then) {
         if (at.link.hasAllTopics()) {
@@ -62,10 +58,10 @@ final class Transactions {
         return findOpen(
                 Step.Side.OWN,
                 CopyQueries.partitions(held),
-                open -> at.link.rewinds() && !held.isEmpty()
-                        ? new Step.FindOffsetTransactions(
-                                Step.Side.OWN, withOffsets -> fence(Sets.union(open, producerIds(withOffsets)), then))
-                        : fence(open, then));
+                open -> new Step.FindOffsetTransactions(
+                        Step.Side.OWN,
+                        (_, topic) -> StandbyMarks.of(at.image(), topic).isReadOnly(),
+                        withOffsets -> fence(Sets.union(open, withOffsets), then)));
     }
 
     private static Step fence(Set<Long> producerIds, Supplier<Step> then) {

@@ -35,7 +35,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.internals.Topic;
 
 /** A cluster with real metadata, and with models of its logs and coordinators. */
 final class ModelCluster {
@@ -224,12 +223,15 @@ final class ModelCluster {
         List<TopicPartition> partitions =
                 Objects.requireNonNull(disk.transactions.get(transaction)).partitions();
         if (outcome == ModelLog.Type.COMMIT) {
-            Stream<String> topics = Stream.concat(
-                    partitions.stream().map(TopicPartition::topic),
-                    Stream.of(Topic.GROUP_METADATA_TOPIC_NAME)
-                            .filter(_ -> disk.pendingOffsets.containsKey(transaction)));
+            boolean hasRefusedOffset = Optional.ofNullable(disk.pendingOffsets.get(transaction))
+                    .filter(offset -> pair.bug != PairBug.COMMIT_IGNORES_PENDING_OFFSETS
+                            && ReadOnly.refusesCommits(
+                                    image(), offset.group(), offset.partition().topic()))
+                    .isPresent();
             if (pair.bug != PairBug.PRODUCERS_ARE_NOT_FENCED
-                    && topics.anyMatch(topic -> ReadOnly.refusesCommits(image(), topic))) {
+                    && (hasRefusedOffset
+                            || partitions.stream()
+                                    .anyMatch(partition -> ReadOnly.refusesCommits(image(), partition.topic())))) {
                 return false;
             }
             pair.checks.committed(this, transaction);

@@ -90,7 +90,7 @@ final class ModelSteps {
             case Step.ReadSizes each ->
                 with(Map.copyOf(Maps.transformValues(own.disk.logs, log -> log.end() - log.start)), each.then());
             case Step.ReadProducers each -> with(producers(at(each.side()), each.partitions()), each.then());
-            case Step.FindOffsetTransactions each -> with(offsetTransactions(at(each.side())), each.then());
+            case Step.FindOffsetTransactions each -> with(offsetTransactions(each), each.then());
             case Step.FindCommits each ->
                 with(
                         each.ranges().stream().collect(Collectors.toMap(PartitionRange::partition, this::firstCommit)),
@@ -233,10 +233,14 @@ final class ModelSteps {
                 .orElse(range.end());
     }
 
-    private Set<Step.OpenTransaction> offsetTransactions(ModelCluster cluster) {
-        return cluster.disk.pendingOffsets.keySet().stream()
-                .filter(_ -> pair.bug != PairBug.SWITCH_IGNORES_PENDING_OFFSETS)
-                .map(transaction -> new Step.OpenTransaction(transaction, 0))
+    private Set<Long> offsetTransactions(Step.FindOffsetTransactions step) {
+        return at(step.side()).disk.pendingOffsets.entrySet().stream()
+                .filter(each -> pair.bug != PairBug.SWITCH_IGNORES_PENDING_OFFSETS
+                        && step.counts()
+                                .test(
+                                        each.getValue().group(),
+                                        each.getValue().partition().topic()))
+                .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
     }
 

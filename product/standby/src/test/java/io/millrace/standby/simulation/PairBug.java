@@ -18,7 +18,8 @@ enum PairBug {
     PROMOTION_KEEPS_ALL_COMMITS(Optional.of(PairInvariant.TRANSACTIONS_ARE_WHOLE)),
     NEW_GROUPS_WAIT_FOR_A_CUT(Optional.of(PairInvariant.NO_GROUP_SKIPS)),
     GROUPS_WITH_MEMBERS_GET_NO_OFFSETS(Optional.of(PairInvariant.NO_GROUP_SKIPS)),
-    SWITCH_IGNORES_PENDING_OFFSETS(Optional.of(PairInvariant.ONE_PRIMARY)),
+    SWITCH_IGNORES_PENDING_OFFSETS(Optional.of(PairInvariant.SWITCH_LOSES_NOTHING)),
+    COMMIT_IGNORES_PENDING_OFFSETS(Optional.of(PairInvariant.ONE_PRIMARY)),
     QUEUES_KEEP_FINISHED_JOBS(Optional.of(PairInvariant.NO_GROUP_SKIPS));
 
     private final String broken;

@@ -8,6 +8,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.PairRole;
+import io.millrace.metadata.standby.RoleEpoch;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.standby.machine.GroupProgress;
 import io.millrace.standby.machine.Step;
@@ -101,10 +102,12 @@ final class PairChecks {
     }
 
     void offsetCommitted(ModelCluster cluster, TopicPartition partition) {
+        RoleEpoch epoch = cluster.role().epoch();
+        boolean isReplaced = handedOver.containsKey(cluster)
+                || (epoch.number() > 0 && !epoch.primaryId().equals(cluster.id));
         PairInvariant.ONE_PRIMARY.require(
-                !handedOver.containsKey(cluster)
-                        || cluster.mark(partition.topic()).role() != CopyMark.Role.HELD,
-                () -> cluster + " takes offsets of " + partition + " after its handover");
+                !isReplaced || cluster.mark(partition.topic()).role() != CopyMark.Role.HELD,
+                () -> cluster + " takes offsets of " + partition + ", but knows that it is no longer the primary");
     }
 
     void consumed(String group, List<Entry> entries) {

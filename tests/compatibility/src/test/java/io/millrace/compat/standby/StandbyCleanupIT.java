@@ -2,7 +2,6 @@ package io.millrace.compat.standby;
 
 import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,14 +13,12 @@ import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -112,41 +109,6 @@ class StandbyCleanupIT {
                                     state -> assertThat(state)
                                             .isNotNull()
                                             .returns(1L, SharePartitionOffsetInfo::startOffset)));
-        }
-    }
-
-    /** The transaction has its record in a topic that is not copied. */
-    @Test
-    void plannedSwitchFencesATransactionWithAnOffsetOfACopiedTopicButNoOther() {
-        try (var primary = Region.single("offsets-primary");
-                var standby = Region.single("offsets-standby");
-                var withOffset = primary.clients()
-                        .producer(Map.of("transactional.id", "etl", "transaction.timeout.ms", 600_000));
-                var unrelated = primary.clients()
-                        .producer(Map.of("transactional.id", "other", "transaction.timeout.ms", 600_000))) {
-            primary.write("orders", List.of("a", "b"));
-            primary.write("results", List.of("first"));
-            standby.follow(primary, "--exclude", "results");
-            standby.awaitCut();
-            for (var producer : List.of(withOffset, unrelated)) {
-                producer.initTransactions();
-                producer.beginTransaction();
-                assertThat(producer.send(new ProducerRecord<>("results", "result")))
-                        .succeedsWithin(Region.LIMIT);
-            }
-            withOffset.sendOffsetsToTransaction(
-                    Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(2)), groupOf(primary, "etl"));
-
-            standby.millrace("standby", "promote").assertSucceeded();
-
-            assertThatThrownBy(withOffset::commitTransaction).isInstanceOf(ProducerFencedException.class);
-            unrelated.commitTransaction();
-        }
-    }
-
-    private static ConsumerGroupMetadata groupOf(Region region, String group) {
-        try (var consumer = region.clients().consumer(Map.of("group.id", group))) {
-            return consumer.groupMetadata();
         }
     }
 

@@ -155,7 +155,8 @@ public final class BrokerComponents {
                 replication,
                 transactions,
                 producerIds,
-                new TransactionVerifier(brokers, metadata::image));
+                new TransactionVerifier(brokers, metadata::image),
+                brokers);
     }
 
     /** Some rounds go directly, and some requests exceed their time. */

@@ -8,6 +8,7 @@ import io.millrace.broker.verification.TransactionalWrite;
 import io.millrace.coordinator.group.GroupCoordinator;
 import io.millrace.coordinator.group.GroupCoordinator.TransactionalProducer;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.ReadOnly;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.TransactionVerificationState;
@@ -172,8 +173,13 @@ public record TxnOffsetCommitHandler(
             return context.eventLoop();
         }
 
+        /** A planned switch may have begun during the verification, and would not wait for these offsets. */
         @Override
         public void proceed(TransactionVerificationState terms) {
+            if (offsets.topics().stream().anyMatch(topic -> ReadOnly.refusesOffsets(metadata.image(), topic.name()))) {
+                reject(Errors.POLICY_VIOLATION);
+                return;
+            }
             var _ = groups.commitInTransaction(
                             ClientInfo.of(context),
                             new TransactionalProducer(producer.id(), producer.epoch(), terms.verification()),

@@ -3,13 +3,10 @@ package io.millrace.broker.api.transactions;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.coordinator.transaction.TransactionCoordinator;
-import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.ReadOnly;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -18,7 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
  * EndTxn, versions 0 to 5: commits or aborts a transaction (KIP-98). From version 5 on the producer gets a new epoch
  * (KIP-890).
  */
-record EndTxnHandler(MetadataLog metadata, TransactionCoordinator transactions)
+record EndTxnHandler(MetadataLog metadata, TransactionCoordinator transactions, ReadOnlyCommits readOnly)
         implements ApiHandler<EndTxnRequestData> {
     private static final short FIRST_VERSION_WITH_PRODUCER_FENCED = 2;
     private static final short FIRST_VERSION_WITH_NEW_EPOCH = 5;
@@ -38,25 +35,22 @@ record EndTxnHandler(MetadataLog metadata, TransactionCoordinator transactions)
                         response.errorCode(), version, FIRST_VERSION_WITH_PRODUCER_FENCED)));
     }
 
-    /** A former primary must not acknowledge a commit, because the new primary has aborted that transaction. */
     private CompletableFuture<EndTxnResponseData> end(EndTxnRequestData request, short transactionVersion) {
         if (!request.committed() || !ReadOnly.followsAnotherCluster(metadata.image())) {
             return transactions.end(request, transactionVersion);
         }
-        return transactions.describe(List.of(request.transactionalId())).thenCompose(found -> {
-            Errors error = refusal(found.getFirst());
-            return error == Errors.NONE
-                    ? transactions.end(request, transactionVersion)
-                    : CompletableFuture.completedFuture(new EndTxnResponseData().setErrorCode(error.code()));
+        return readOnly.check(request.transactionalId()).thenCompose(error -> switch (error) {
+            case NONE -> transactions.end(request, transactionVersion);
+            // A fenced producer sends no abort, and its open transaction would hold up the readers of the other topics.
+            case PRODUCER_FENCED ->
+                transactions
+                        .end(request.setCommitted(false), transactionVersion)
+                        .thenApply(_ -> failed(error));
+            default -> CompletableFuture.completedFuture(failed(error));
         });
     }
 
-    private Errors refusal(DescribeTransactionsResponseData.TransactionState transaction) {
-        ClusterImage image = metadata.image();
-        if (transaction.topics().stream().anyMatch(written -> ReadOnly.refusesCommits(image, written.topic()))) {
-            return Errors.PRODUCER_FENCED;
-        }
-        Errors error = Errors.forCode(transaction.errorCode());
-        return error == Errors.TRANSACTIONAL_ID_NOT_FOUND ? Errors.NONE : error;
+    private static EndTxnResponseData failed(Errors error) {
+        return new EndTxnResponseData().setErrorCode(error.code());
     }
 }

@@ -20,6 +20,7 @@ import io.millrace.coordinator.group.record.ShareStateTopic;
 import io.millrace.coordinator.group.share.ShareGroupHeartbeat;
 import io.millrace.coordinator.group.share.ShareGroupPartitions;
 import io.millrace.coordinator.group.state.GroupShardChange;
+import io.millrace.coordinator.group.state.PendingOffsets;
 import io.millrace.coordinator.group.streams.HeartbeatRequestValidation;
 import io.millrace.coordinator.group.streams.StreamsHeartbeat;
 import io.millrace.coordinator.share.SharePartitionKey;
@@ -350,6 +351,18 @@ public final class GroupCoordinatorService extends ShardedCoordinator implements
                 request.groupId(),
                 error -> OffsetCommitRequest.getErrorResponse(request, error),
                 replyHandle -> new GroupShardCommand.CommitInTransaction(client, producer, request, replyHandle));
+    }
+
+    @Override
+    public CompletableFuture<List<PendingOffsets.OfProducer>> pendingOffsets(int shard, Set<Long> producerIds) {
+        return runtime.<ShardRouter.ShardList<PendingOffsets.OfProducer>>submit(
+                        shard,
+                        error -> new ShardRouter.ShardList<>(error, List.of()),
+                        replyHandle -> new GroupShardCommand.ListPendingOffsets(producerIds, replyHandle))
+                .thenApply(list -> {
+                    list.error().maybeThrow();
+                    return list.entries();
+                });
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.millrace.coordinator.group.shard;
 import io.millrace.coordinator.Admission;
 import io.millrace.coordinator.CoordinatorResult;
 import io.millrace.coordinator.CoordinatorShard;
+import io.millrace.coordinator.ShardRouter.ShardList;
 import io.millrace.coordinator.Timer;
 import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.UndoLog;
@@ -27,6 +28,7 @@ import io.millrace.coordinator.group.GroupShardCommand.Join;
 import io.millrace.coordinator.group.GroupShardCommand.JoinTimeout;
 import io.millrace.coordinator.group.GroupShardCommand.Leave;
 import io.millrace.coordinator.group.GroupShardCommand.ListAll;
+import io.millrace.coordinator.group.GroupShardCommand.ListPendingOffsets;
 import io.millrace.coordinator.group.GroupShardCommand.Loaded;
 import io.millrace.coordinator.group.GroupShardCommand.SessionTimeout;
 import io.millrace.coordinator.group.GroupShardCommand.ShareDescribe;
@@ -154,6 +156,10 @@ public final class GroupCoordinatorShard implements CoordinatorShard<GroupShardC
                 GroupResults.reply(find.replyHandle(), shareGroups.partitions(find.groupId()));
             case ChangeSharePartitions change -> shareGroups.changePartitions(change);
             case ListAll list -> GroupResults.reply(list.replyHandle(), ListGroups.list(store, list));
+            case ListPendingOffsets list ->
+                GroupResults.reply(
+                        list.replyHandle(),
+                        new ShardList<>(Errors.NONE, store.pendingOffsets().of(list.producerIds())));
             case Delete delete -> DeleteGroups.delete(store, delete);
 
             case SessionTimeout timeout -> classicGroups.onSessionTimeout(timeout, now);

@@ -137,6 +137,20 @@ public final class PendingOffsets {
         }
     }
 
+    /** An offset that the open transaction of a producer has committed. */
+    public record OfProducer(long producerId, OffsetCommitKey key) {}
+
+    /** Returns the offsets of some transactions, also those that have since been replaced or deleted. */
+    public List<OfProducer> of(Set<Long> producerIds) {
+        List<OfProducer> offsets = new ArrayList<>();
+        for (long producerId : producerIds) {
+            for (OffsetList offset = byProducer.get(producerId); offset != null; offset = offset.next()) {
+                offsets.add(new OfProducer(producerId, offset.key()));
+            }
+        }
+        return offsets;
+    }
+
     /** All offsets that open transactions can still change. */
     public Set<OffsetCommitKey> keys() {
         return byOffset.entries().stream().map(Map.Entry::getKey).collect(Collectors.toSet());

@@ -449,14 +449,13 @@ class PairRacesTest {
         assertThat(west.log(new TopicPartition("late", 0)).visible()).hasSize(1);
     }
 
-    /** The cuts leave out a topic that is no copy yet, so reaching one does not end the copy. */
+    /** A cut is reached although an empty topic is no copy yet. The switch has to wait for that topic. */
     @Test
     void switchGoesOnCopyingWhileANewTopicHasNoLeaderInTheStandby() {
         var fresh = new TopicPartition("fresh", 0);
         beginSwitch();
         runUntil(Step.Hold.class::isInstance);
         east.createTopic(fresh.topic(), 1, Map.of());
-        assertThat(east.write(fresh, ModelLog.NO_TRANSACTION)).isTrue();
         runUntil(_ -> west.disk.logs.containsKey(fresh));
         ModelLog withoutLeader = Objects.requireNonNull(west.disk.logs.remove(fresh));
         for (int count = 0; count < 10; count++) {
@@ -466,7 +465,7 @@ class PairRacesTest {
 
         west.disk.logs.put(fresh, withoutLeader);
         runUntil(_ -> west.link().isEmpty());
-        assertThat(west.log(fresh).end()).isEqualTo(1);
+        assertThat(west.mark(fresh.topic()).rewind().isPromotion()).isTrue();
     }
 
     @Test

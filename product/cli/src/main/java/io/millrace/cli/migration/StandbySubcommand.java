@@ -86,6 +86,9 @@ abstract class StandbySubcommand extends ResultCommand {
                         "A forced promotion can lose %,d %s that the primary had at the last contact, and",
                         atRisk,
                         atRisk == 1 ? "record" : "records");
+        if (status.lagMs() == StandbyStatus.UNKNOWN && status.state().equals(StandbyStatus.PROMOTING)) {
+            return "The promotion has begun, so this cluster no longer measures what it can lose.";
+        }
         if (status.lagMs() == StandbyStatus.UNKNOWN) {
             return status.topics().equals(status.stoppedTopics())
                             && status.state().equals(StandbyStatus.STARTING)

@@ -103,15 +103,19 @@ record LogSteps(Clusters clusters) {
     /** Returns when the markers of the producers' transactions are written. */
     void fence(Step.Side side, Optional<Set<Long>> producerIds) {
         Admin admin = clusters.of(side).admin();
-        transactionalIds(admin, new ListTransactionsOptions().filterProducerIds(producerIds.orElse(Set.of())))
-                .forEach(piece ->
-                        AdminResponses.await(admin.fenceProducers(piece).all()));
+        ProducerFencing.fence(
+                transactionalIds(admin, new ListTransactionsOptions().filterProducerIds(producerIds.orElse(Set.of()))),
+                piece -> admin.fenceProducers(piece).fencedProducers());
     }
 
     Set<Long> offsetTransactions(Step.Side side, BiPredicate<String, String> counts) {
         ClusterAdmin admin = clusters.of(side).admin();
         Map<Integer, List<Long>> byShard = new HashMap<>();
-        transactionalIds(admin, new ListTransactionsOptions().filterStates(Set.of(TransactionState.ONGOING))).stream()
+        Pieces.of(
+                        transactionalIds(
+                                admin, new ListTransactionsOptions().filterStates(Set.of(TransactionState.ONGOING))),
+                        String::length)
+                .stream()
                 .flatMap(piece ->
                         AdminResponses.await(admin.describeTransactions(piece).all()).values().stream())
                 .forEach(transaction -> transaction.topicPartitions().stream()
@@ -136,13 +140,10 @@ record LogSteps(Clusters clusters) {
         }
     }
 
-    /** Returns the ids in pieces, each for one request. */
-    private static List<List<String>> transactionalIds(Admin admin, ListTransactionsOptions options) {
-        return Pieces.of(
-                TransactionListings.read(admin, options).stream()
-                        .map(TransactionListing::transactionalId)
-                        .toList(),
-                String::length);
+    private static List<String> transactionalIds(Admin admin, ListTransactionsOptions options) {
+        return TransactionListings.read(admin, options).stream()
+                .map(TransactionListing::transactionalId)
+                .toList();
     }
 
     void abort(List<AbortTransactionSpec> transactions) {

@@ -7,6 +7,7 @@ import io.millrace.api.standby.StandbyStatus;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.client.ClusterAdmin;
 import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.standby.link.WayBack;
 import io.millrace.standby.machine.Step;
@@ -104,7 +105,9 @@ final class StepExecutor {
             LOG.info(
                     "This cluster is now {}",
                     change.link()
-                            .map(link -> "the " + link)
+                            .map(link -> link.phase() == StandbyLink.Phase.FOLLOWING
+                                    ? "the " + link
+                                    : "being promoted, in the phase " + link.phase())
                             .orElse("the primary, and no longer the standby of " + clusters.link.primaryAddress()));
         }
     }

@@ -37,6 +37,9 @@ final class Cuts {
     private final CopiedTopics topics;
     private Optional<Taken> pending = Optional.empty();
 
+    /** The primary's groups in this round, without their offsets. A cut lacks those that have no offset in its topics. */
+    private List<GroupProgress> listed = List.of();
+
     /**
      * @param primary as it was before the cut
      * @param stable the primary's last stable offsets before the cut, which has the markers of all earlier records
@@ -197,10 +200,13 @@ final class Cuts {
 
     /** See {@link GroupFollowing#start}. The pending cut gets the groups too, or it would remove them again. */
     Step startGroups(Primary primary, Supplier<Step> then) {
-        return GroupFollowing.start(at, primary, groups -> {
-            pending = pending.map(taken ->
-                    new Taken(taken.cut().withMissing(groups), taken.primary(), taken.stable(), taken.timeMs()));
-            return then.get();
+        return new Step.ReadGroups(all -> {
+            listed = all.stream().map(GroupFollowing::emptied).toList();
+            return GroupFollowing.start(at, primary, all, groups -> {
+                pending = pending.map(taken ->
+                        new Taken(taken.cut().withMissing(groups), taken.primary(), taken.stable(), taken.timeMs()));
+                return then.get();
+            });
         });
     }
 
@@ -235,7 +241,7 @@ final class Cuts {
                     () -> noteTime(
                             taken.timeMs(),
                             ends.keySet(),
-                            () -> GroupFollowing.copy(at, taken.cut(), ends, stopped, () -> {
+                            () -> GroupFollowing.copy(at, taken.cut().withMissing(listed), ends, stopped, () -> {
                                 at.found.saved = new SavedCut(points, taken.timeMs());
                                 return then.get();
                             })));

@@ -103,22 +103,20 @@ final class GroupFollowing {
      * arrived since the saved cut, and a group without an offset could skip them. The real offsets wait for a cut, because they may belong to its
      * transactions.
      *
-     * @param then gets these groups with the positions that they have here
+     * @param groups those of the primary
+     * @param then gets those that read copies, with the positions that they have here
      */
-    static Step start(Situation at, Primary primary, Function<List<GroupProgress>, Step> then) {
+    static Step start(
+            Situation at, Primary primary, List<GroupProgress> groups, Function<List<GroupProgress>, Step> then) {
         Set<TopicPartition> copied =
                 Set.copyOf(CopyQueries.partitions(CopyQueries.marked(at.image(), CopyMark::isCopy).stream()
                         .filter(topic -> CopyQueries.isCopyOf(at.image(), topic.name(), primary))
                         .toList()));
-        return new Step.ReadGroups(groups -> {
-            List<GroupProgress> readers = withoutSavedCut(groups).stream()
-                    .map(group -> group.only(copied::contains))
-                    .filter(group -> !group.positions().isEmpty())
-                    .toList();
-            return readers.isEmpty()
-                    ? then.apply(List.of())
-                    : readOwn(at, present -> start(at, readers, present, then));
-        });
+        List<GroupProgress> readers = withoutSavedCut(groups).stream()
+                .map(group -> group.only(copied::contains))
+                .filter(group -> !group.positions().isEmpty())
+                .toList();
+        return readers.isEmpty() ? then.apply(List.of()) : readOwn(at, present -> start(at, readers, present, then));
     }
 
     /** Leaves alone the offsets that a group has, as in a former primary, and a group of the other type. The cut replaces both. */
@@ -180,7 +178,7 @@ final class GroupFollowing {
                 .toList();
     }
 
-    private static GroupProgress emptied(GroupProgress group) {
+    static GroupProgress emptied(GroupProgress group) {
         return new GroupProgress(group.name(), group.isShare(), Map.of());
     }
 

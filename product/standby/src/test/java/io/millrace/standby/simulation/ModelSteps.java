@@ -1,6 +1,7 @@
 package io.millrace.standby.simulation;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand;
@@ -294,12 +295,12 @@ final class ModelSteps {
     }
 
     private static List<GroupProgress> groups(ModelCluster cluster) {
-        return cluster.disk.groups.entrySet().stream()
+        return Sets.union(cluster.disk.groups.keySet(), cluster.running).stream()
                 .map(group -> new GroupProgress(
-                        group.getKey(),
-                        group.getKey().startsWith(QUEUE),
+                        group,
+                        group.startsWith(QUEUE),
                         Map.copyOf(Maps.transformValues(
-                                group.getValue(),
+                                cluster.disk.groups.getOrDefault(group, Map.of()),
                                 position -> new GroupProgress.Position(position.offset(), "", List.of())))))
                 .toList();
     }

@@ -19,6 +19,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -109,6 +110,31 @@ class StandbyCleanupIT {
                                     state -> assertThat(state)
                                             .isNotNull()
                                             .returns(1L, SharePartitionOffsetInfo::startOffset)));
+        }
+    }
+
+    @Test
+    void groupWithoutACommitOnThePrimaryLosesTheOffsetOfATrialRunInTheStandby() {
+        try (var primary = Region.single("trial-primary");
+                var standby = Region.single("trial-standby");
+                Admin admin = standby.clients().admin()) {
+            var trialRun = Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(2));
+            primary.write("orders", List.of("a", "b"));
+            standby.follow(primary);
+            standby.awaitCut();
+            done(admin.alterConsumerGroupOffsets("billing", trialRun).all());
+
+            try (var _ = member(primary, "orders")) {
+                standby.awaitCut();
+                standby.awaitCut();
+
+                assertThat(done(admin.listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata()))
+                        .isEmpty();
+                assertThat(admin.alterConsumerGroupOffsets("billing", trialRun).all())
+                        .failsWithin(Region.LIMIT)
+                        .withThrowableThat()
+                        .withCauseInstanceOf(PolicyViolationException.class);
+            }
         }
     }
 

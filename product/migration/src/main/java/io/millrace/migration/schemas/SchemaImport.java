@@ -32,6 +32,9 @@ public final class SchemaImport {
             "Correct that and run the command again, or leave the schemas out with --no-schemas.";
     private static final String STANDBY_ADVICE =
             "If only this cluster has that version, run 'millrace standby create --from HOST:PORT' again with --rewind.";
+    private static final String REWIND_ADVICE =
+            "A rewind never gives an id to another schema, because clients remember ids. If that is the conflict, back up this cluster, "
+                    + "start it with empty data directories, and make it the standby again.";
     private static final String REWOUND = ".rewound";
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -252,7 +255,11 @@ public final class SchemaImport {
             throw RegistryUnavailableException.orRefusal(
                     "copy the schemas to the target",
                     e,
-                    purpose == Purpose.STANDBY || purpose == Purpose.REWIND ? STANDBY_ADVICE : ADVICE);
+                    switch (purpose) {
+                        case STANDBY -> STANDBY_ADVICE;
+                        case REWIND -> REWIND_ADVICE;
+                        case RESTORE_CLUSTER, RESTORE_TOPICS, MIGRATE -> ADVICE;
+                    });
         }
     }
 

@@ -244,7 +244,11 @@ public final class ContinuousQuery {
                 open.add(id);
             }
         }
-        ContinuousClients.await(clients.admin().fenceProducers(open).all());
+        // Kafka's admin client waits up to a second between the ids of one call.
+        open.stream()
+                .map(id -> clients.admin().fenceProducers(List.of(id)).all())
+                .toList()
+                .forEach(ContinuousClients::await);
         return Maps.filterValues(consumer.committed(assigned), Objects::nonNull);
     }
 

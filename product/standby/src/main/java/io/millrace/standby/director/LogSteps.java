@@ -105,7 +105,7 @@ record LogSteps(Clusters clusters) {
         Admin admin = clusters.of(side).admin();
         ProducerFencing.fence(
                 transactionalIds(admin, new ListTransactionsOptions().filterProducerIds(producerIds.orElse(Set.of()))),
-                piece -> admin.fenceProducers(piece).fencedProducers());
+                id -> admin.fenceProducers(List.of(id)).all());
     }
 
     Set<Long> offsetTransactions(Step.Side side, BiPredicate<String, String> counts) {

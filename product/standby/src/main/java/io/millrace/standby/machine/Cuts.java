@@ -37,7 +37,7 @@ final class Cuts {
     private final CopiedTopics topics;
     private Optional<Taken> pending = Optional.empty();
 
-    /** The primary's groups in this round, without their offsets. A cut lacks those that have no offset in its topics. */
+    /** The primary's groups that read the link's topics in this round, without their offsets. A cut lacks those that have not committed there. */
     private List<GroupProgress> listed = List.of();
 
     /**
@@ -200,7 +200,7 @@ final class Cuts {
 
     /** See {@link GroupFollowing#start}. The pending cut gets the groups too, or it would remove them again. */
     Step startGroups(Primary primary, Supplier<Step> then) {
-        return new Step.ReadGroups(all -> {
+        return new Step.ReadGroups(topics.covered(primary).keySet(), all -> {
             listed = all.stream().map(GroupFollowing::emptied).toList();
             return GroupFollowing.start(at, primary, all, groups -> {
                 pending = pending.map(taken ->

@@ -3,11 +3,9 @@ package io.millrace.standby.director;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.common.collect.Maps;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Predicate;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -21,29 +19,28 @@ class ProducerFencingTest {
     private final List<String> fenced = new ArrayList<>();
 
     @Test
-    void fencesEachProducerOnceAlthoughMostOfEachCallTimesOut() {
-        ProducerFencing.fence(IDS, piece -> answer(piece, id -> piece.indexOf(id) < 7));
+    void fencesEachProducerOnceAlthoughMostCallsTimeOut() {
+        var calls = new AtomicInteger();
+        ProducerFencing.fence(IDS, id -> answer(id, calls.getAndIncrement() % 7 == 0 || fenced.size() > 2_400));
 
         assertThat(fenced).containsExactlyInAnyOrderElementsOf(IDS);
     }
 
     @Test
     void failsIfACoordinatorNeverAnswers() {
-        assertThatThrownBy(() -> ProducerFencing.fence(IDS, piece -> answer(piece, id -> !id.equals("id5"))))
+        assertThatThrownBy(() -> ProducerFencing.fence(IDS, id -> answer(id, !id.equals("id5"))))
                 .isInstanceOf(TimeoutException.class)
                 .hasMessageContaining("id5");
     }
 
-    private Map<String, KafkaFuture<Void>> answer(List<String> piece, Predicate<String> isInTime) {
-        return Maps.toMap(piece, id -> {
-            var result = new KafkaFutureImpl<Void>();
-            if (isInTime.test(id)) {
-                fenced.add(id);
-                result.complete(null);
-            } else {
-                result.completeExceptionally(new TimeoutException());
-            }
-            return result;
-        });
+    private KafkaFuture<Void> answer(String id, boolean isInTime) {
+        var result = new KafkaFutureImpl<Void>();
+        if (isInTime) {
+            fenced.add(id);
+            result.complete(null);
+        } else {
+            result.completeExceptionally(new TimeoutException());
+        }
+        return result;
     }
 }

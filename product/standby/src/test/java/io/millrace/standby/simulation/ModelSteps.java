@@ -104,7 +104,9 @@ final class ModelSteps {
                         each.then());
             case Step.TakeCut each -> with(cut(at(each.side()), each.topicIds()), each.then());
             case Step.ReadGroups each ->
-                with(pair.bug == PairBug.NEW_GROUPS_WAIT_FOR_A_CUT ? List.of() : groups(other()), each.then());
+                with(
+                        pair.bug == PairBug.NEW_GROUPS_WAIT_FOR_A_CUT ? List.of() : groups(other(), each.topics()),
+                        each.then());
             case Step.ReadSavedCut each -> with(own.disk.saved, each.then());
             case Step.SaveCut each -> after(() -> save(each.changes()), each.then());
             case Step.DeleteSavedCut each -> after(() -> own.disk.saved = SavedCut.NONE, each.then());
@@ -294,7 +296,8 @@ final class ModelSteps {
                 timesMs.keySet(), partition -> log(other(), partition).firstSince(timesMs.getOrDefault(partition, 0L)));
     }
 
-    private static List<GroupProgress> groups(ModelCluster cluster) {
+    /** The members of the model read all topics. */
+    private static List<GroupProgress> groups(ModelCluster cluster, Set<String> topics) {
         return Sets.union(cluster.disk.groups.keySet(), cluster.running).stream()
                 .map(group -> new GroupProgress(
                         group,
@@ -302,6 +305,9 @@ final class ModelSteps {
                         Map.copyOf(Maps.transformValues(
                                 cluster.disk.groups.getOrDefault(group, Map.of()),
                                 position -> new GroupProgress.Position(position.offset(), "", List.of())))))
+                .filter(group -> cluster.running.contains(group.name())
+                        || group.positions().keySet().stream()
+                                .anyMatch(partition -> topics.contains(partition.topic())))
                 .toList();
     }
 

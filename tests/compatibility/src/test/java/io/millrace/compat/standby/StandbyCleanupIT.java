@@ -114,16 +114,26 @@ class StandbyCleanupIT {
     }
 
     @Test
-    void groupWithoutACommitOnThePrimaryLosesTheOffsetOfATrialRunInTheStandby() {
+    void groupLosesTheOffsetOfATrialRunInTheStandbyOnlyIfItReadsACopiedTopicOnThePrimary() {
         try (var primary = Region.single("trial-primary");
                 var standby = Region.single("trial-standby");
                 Admin admin = standby.clients().admin()) {
             var trialRun = Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(2));
             primary.write("orders", List.of("a", "b"));
-            standby.follow(primary);
+            primary.write("local", List.of("c"));
+            standby.follow(primary, "--exclude", "local");
             standby.awaitCut();
             done(admin.alterConsumerGroupOffsets("billing", trialRun).all());
 
+            try (var unrelated = member(primary, "local")) {
+                standby.awaitCut();
+                unrelated.commitSync(Map.of(new TopicPartition("local", 0), new OffsetAndMetadata(1)));
+                standby.awaitCut();
+                standby.awaitCut();
+
+                assertThat(done(admin.listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata()))
+                        .isEqualTo(trialRun);
+            }
             try (var _ = member(primary, "orders")) {
                 standby.awaitCut();
                 standby.awaitCut();

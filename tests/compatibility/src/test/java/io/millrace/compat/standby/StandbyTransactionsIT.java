@@ -4,8 +4,10 @@ import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.compat.JavaClients;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -18,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIf;
 
-/** Transactions have offsets, and no records, while the roles change. The link has the topic "orders", and leaves out "local". */
+/** What a change of the roles does with transactional producers. The link has the topic "orders", and leaves out "local". */
 @DisabledIf("io.millrace.compat.BrokerUnderTest#isApacheKafka")
 class StandbyTransactionsIT {
     private final Region east = Region.single("offsets-east");
@@ -78,6 +80,28 @@ class StandbyTransactionsIT {
             own.commitTransaction();
             awaitOffset(east, "taken", "orders", 1);
             awaitOffset(east, "own", "orders", 2);
+        }
+    }
+
+    /** At one id per second, as with a single call of the admin client, the promotion would exceed the command's timeout. */
+    @Test
+    void promotionFencesHundredsOfIdleProducers() {
+        List<String> ids =
+                IntStream.range(0, 500).mapToObj(number -> "idle" + number).toList();
+        try (var whole = Region.single("offsets-whole");
+                Admin admin = whole.clients().admin()) {
+            ids.stream()
+                    .map(id -> admin.fenceProducers(List.of(id)).all())
+                    .toList()
+                    .forEach(JavaClients::done);
+            whole.follow(east);
+            whole.awaitCut();
+
+            whole.millrace("standby", "promote", "--force", "--detach").assertSucceeded();
+
+            assertThat(done(admin.describeTransactions(ids).all()).values())
+                    .hasSameSizeAs(ids)
+                    .allMatch(transaction -> transaction.producerEpoch() > 0);
         }
     }
 

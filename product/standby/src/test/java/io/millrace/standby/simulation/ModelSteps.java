@@ -103,10 +103,7 @@ final class ModelSteps {
                         () -> each.starts().forEach((partition, start) -> log(own, partition).start = start),
                         each.then());
             case Step.TakeCut each -> with(cut(at(each.side()), each.topicIds()), each.then());
-            case Step.ReadGroups each ->
-                with(
-                        pair.bug == PairBug.NEW_GROUPS_WAIT_FOR_A_CUT ? List.of() : groups(other(), each.topics()),
-                        each.then());
+            case Step.ReadGroups each -> with(groups(other(), each.topics()), each.then());
             case Step.ReadSavedCut each -> with(own.disk.saved, each.then());
             case Step.SaveCut each -> after(() -> save(each.changes()), each.then());
             case Step.DeleteSavedCut each -> after(() -> own.disk.saved = SavedCut.NONE, each.then());
@@ -297,7 +294,10 @@ final class ModelSteps {
     }
 
     /** The members of the model read all topics. */
-    private static List<GroupProgress> groups(ModelCluster cluster, Set<String> topics) {
+    private List<GroupProgress> groups(ModelCluster cluster, Set<String> topics) {
+        if (pair.bug == PairBug.NEW_GROUPS_WAIT_FOR_A_CUT) {
+            return List.of();
+        }
         return Sets.union(cluster.disk.groups.keySet(), cluster.running).stream()
                 .map(group -> new GroupProgress(
                         group,

@@ -58,6 +58,16 @@ public final class StandbyMarks {
                 .orElse(CopyMark.NONE);
     }
 
+    /** Returns the command with a mark that makes its topic read-only from the start, as a standby needs for a new copy. */
+    public static MetadataCommand.CreateTopic held(MetadataCommand.CreateTopic topic) {
+        return new MetadataCommand.CreateTopic(
+                topic.name(),
+                topic.id(),
+                topic.assignment(),
+                topic.configs(),
+                topic.state().with(StateParts.COPY_MARKS.set(topic.name(), CopyMark.NONE.as(CopyMark.Role.HELD))));
+    }
+
     /** Whether a topic other than the internal ones is no copy. */
     public static boolean hasOwnTopics(ClusterImage image) {
         return image.topics().values().stream()

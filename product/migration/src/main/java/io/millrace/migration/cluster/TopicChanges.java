@@ -2,10 +2,15 @@ package io.millrace.migration.cluster;
 
 import java.util.List;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
-/** Changes topics that the target of a copy already has. The methods block, and throw the exception of a Kafka error code. */
+/** Creates and changes topics in the target of a copy. The methods block, and throw the exception of a Kafka error code. */
 public interface TopicChanges {
+    /** Returns the id of the new topic. */
+    Uuid create(NewTopic topic);
+
     void increasePartitions(String topic, int count);
 
     void alterConfig(String topic, List<AlterConfigOp> changes);

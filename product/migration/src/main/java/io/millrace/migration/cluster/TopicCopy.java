@@ -147,11 +147,7 @@ final class TopicCopy {
             Map<String, String> values = missingValues(topic, defaults);
             values.putAll(origin);
             var created = new NewTopic(topic.name(), Optional.of(topic.partitions()), replicas).configs(values);
-            targetIds.put(
-                    topic.name(),
-                    await(new ResourceWriter(admin)
-                            .createTopics(List.of(created))
-                            .topicId(topic.name())));
+            targetIds.put(topic.name(), target.create(created));
             if (topic.takesDeadLetters()) {
                 warnings.add(
                         "The copy does not know which dead letters were redriven. If it has some, the first"

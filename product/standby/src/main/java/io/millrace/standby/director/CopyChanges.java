@@ -1,5 +1,6 @@
 package io.millrace.standby.director;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Multimaps;
 import io.millrace.broker.groups.CoordinatorLookup;
 import io.millrace.client.AdminResponses;
@@ -18,9 +19,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
@@ -35,6 +38,8 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterSh
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
@@ -76,6 +81,26 @@ public record CopyChanges(
     private static final short COMMIT_VERSION = 9;
 
     private static final short FIRST_VERSION = 0;
+
+    /** The handler makes a copy that a broker creates read-only at once. */
+    @Override
+    public Uuid create(NewTopic topic) {
+        var created = new CreateTopicsRequestData.CreatableTopic()
+                .setName(topic.name())
+                .setNumPartitions(topic.numPartitions())
+                .setReplicationFactor(topic.replicationFactor());
+        topic.configs()
+                .forEach((key, value) -> created.configs()
+                        .add(new CreateTopicsRequestData.CreatableTopicConfig()
+                                .setName(key)
+                                .setValue(value)));
+        var request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
+        request.topics().add(created);
+        var result = Iterables.getOnlyElement(
+                send(request, new CreateTopicsResponseData()).topics());
+        require(result.errorCode(), result.errorMessage());
+        return result.topicId();
+    }
 
     @Override
     public void increasePartitions(String topic, int count) {

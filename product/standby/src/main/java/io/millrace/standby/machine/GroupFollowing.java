@@ -99,7 +99,7 @@ final class GroupFollowing {
     }
 
     /**
-     * Starts the primary's groups at the beginning of the copies in which they have no offset here. A forced promotion keeps the records that have
+     * Starts the primary's groups at the beginning of the copies in which they have no offset here, or that of a trial run. A forced promotion keeps the records that have
      * arrived since the saved cut, and a group without an offset could skip them. The real offsets wait for a cut, because they may belong to its
      * transactions.
      *
@@ -114,12 +114,21 @@ final class GroupFollowing {
                         .toList()));
         List<GroupProgress> readers = withoutSavedCut(groups).stream()
                 .map(group -> group.only(copied::contains))
-                .filter(group -> !group.positions().isEmpty())
                 .toList();
-        return readers.isEmpty() ? then.apply(List.of()) : readOwn(at, present -> start(at, readers, present, then));
+        return readers.isEmpty()
+                ? then.apply(List.of())
+                : readOwn(
+                        at,
+                        present -> start(
+                                at,
+                                readers,
+                                present.stream()
+                                        .map(group -> group.only(copied::contains))
+                                        .toList(),
+                                then));
     }
 
-    /** Leaves alone the offsets that a group has, as in a former primary, and a group of the other type. The cut replaces both. */
+    /** Leaves alone the offsets that a group has from the primary or as a former primary, and a group of the other type. The cut replaces both. */
     private static Step start(
             Situation at,
             List<GroupProgress> readers,
@@ -132,8 +141,10 @@ final class GroupFollowing {
         for (GroupProgress reader : readers) {
             GroupProgress group = own.getOrDefault(reader.name(), emptied(reader));
             if (group.isShare() == reader.isShare()) {
-                known.add(group.only(reader.positions()::containsKey));
-                missing.add(reader.only(partition -> !group.positions().containsKey(partition)));
+                GroupProgress kept = isOwn(at, group) ? group.behind(reader) : group;
+                known.add(kept.only(reader.positions()::containsKey));
+                missing.add(
+                        group.with(reader).only(partition -> !kept.positions().containsKey(partition)));
             }
         }
         List<TopicPartition> partitions = missing.stream()
@@ -148,10 +159,15 @@ final class GroupFollowing {
             List<GroupEdit> edits =
                     added.stream().map(group -> new GroupEdit(Set.of(), group)).toList();
             known.addAll(added);
-            Supplier<Step> apply = () -> claim(at, added, () -> edit(edits, _ -> then.apply(known)));
+            Supplier<Step> apply = () -> claim(at, known, () -> edit(edits, _ -> then.apply(known)));
             // A primary that has lost metadata still sends records, so its new groups are started too.
             return needsCount(at, present, edits) ? PeerContact.raiseCount(at, _ -> apply.get()) : apply.get();
         });
+    }
+
+    /** Whether readers of this cluster have committed the group's offsets. Feature level 11 does not know that. */
+    private static boolean isOwn(Situation at, GroupProgress group) {
+        return StandbyMarks.storesRoles(at.image()) && !at.newerState().has(StateParts.COPIED_GROUPS, group.name());
     }
 
     /** Deletions come first, because the primary may have given a name to a group of the other type. */

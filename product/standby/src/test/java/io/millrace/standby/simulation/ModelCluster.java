@@ -155,8 +155,12 @@ final class ModelCluster {
     }
 
     void createTopic(String topic, int partitions, Map<String, String> configs) {
-        apply(new MetadataCommand.CreateTopic(
-                topic, pair.newUuid(), Collections.nCopies(partitions, List.of(0)), configs));
+        apply(newTopic(topic, partitions, configs));
+    }
+
+    MetadataCommand.CreateTopic newTopic(String topic, int partitions, Map<String, String> configs) {
+        return new MetadataCommand.CreateTopic(
+                topic, pair.newUuid(), Collections.nCopies(partitions, List.of(0)), configs);
     }
 
     void addPartitions(String topic, int count) {

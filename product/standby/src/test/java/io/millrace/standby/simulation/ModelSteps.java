@@ -6,6 +6,7 @@ import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.ReadOnly;
+import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.StateParts;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.migration.cluster.ClusterPolicies;
@@ -346,6 +347,9 @@ final class ModelSteps {
         own.disk.received.add(name);
         if (positions.isEmpty()) {
             own.disk.groups.remove(name);
+        }
+        if (positions.keySet().stream()
+                .noneMatch(partition -> own.mark(partition.topic()).isCopy())) {
             own.disk.received.remove(name);
         }
         return !hasMembers || edit.deleted().isEmpty();
@@ -393,7 +397,7 @@ final class ModelSteps {
                     .map(present -> present.partitions().size())
                     .orElse(0);
             if (partitions == 0) {
-                own.createTopic(topic.name(), topic.partitions(), topic.own());
+                own.apply(StandbyMarks.held(own.newTopic(topic.name(), topic.partitions(), topic.own())));
             } else if (partitions < topic.partitions()) {
                 own.addPartitions(topic.name(), topic.partitions());
             } else if (partitions > topic.partitions()) {

@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -145,6 +147,36 @@ class StandbyCleanupIT {
                         .withThrowableThat()
                         .withCauseInstanceOf(PolicyViolationException.class);
             }
+        }
+    }
+
+    @Test
+    void newCopyAcknowledgesNoRecordOfAProducerThatIsWaitingForIt() {
+        List<String> topics =
+                IntStream.range(0, 30).mapToObj(number -> "t" + number).toList();
+        try (var primary = Region.single("waiting-primary");
+                var standby = Region.single("waiting-standby", Map.of("auto.create.topics.enable", "false"));
+                Admin admin = primary.clients().admin();
+                var producer = standby.clients()
+                        .producer(Map.of(
+                                "enable.idempotence", "false", "retry.backoff.max.ms", 10, "max.block.ms", 180_000))) {
+            done(admin.createTopics(topics.stream()
+                            .map(name -> new NewTopic(name, 1, (short) 1))
+                            .toList())
+                    .all());
+            var sent = CompletableFuture.supplyAsync(() -> topics.stream()
+                    .sorted()
+                    .map(topic -> producer.send(new ProducerRecord<>(topic, "misdirected")))
+                    .toList());
+
+            standby.follow(primary);
+
+            assertThat(sent.join())
+                    .allSatisfy(result -> assertThat(result)
+                            .failsWithin(Region.LIMIT)
+                            .withThrowableThat()
+                            .withCauseInstanceOf(PolicyViolationException.class));
+            standby.awaitCut();
         }
     }
 

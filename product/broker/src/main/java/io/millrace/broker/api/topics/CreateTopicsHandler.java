@@ -13,9 +13,12 @@ import io.millrace.broker.topics.TopicPlanner;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.ReadOnly;
+import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.config.ConfigChangePlanner;
 import io.millrace.metadata.config.DescribedConfig;
 import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.metadata.controller.ReplicaPlacement;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -95,9 +98,22 @@ public record CreateTopicsHandler(
         PartitionChangeQuota quota = new PartitionChangeQuota(context, FIRST_VERSION_WITH_QUOTA_ERROR);
         List<CompletableFuture<CreatableTopicResult>> results = new ArrayList<>();
         plans.byTopic()
-                .forEach((name, plan) -> results.add(
-                        execute(request.validateOnly() ? plan : quota.apply(plan), name, plans.image(), request)));
+                .forEach((name, plan) -> results.add(execute(
+                        request.validateOnly() ? plan : holdIfCopy(context, plans.image(), quota.apply(plan)),
+                        name,
+                        plans.image(),
+                        request)));
         return Futures.collect(results).thenApply(CreateTopicsHandler::response);
+    }
+
+    /** A standby's new copy must not acknowledge the records of a producer that is already waiting for the topic. */
+    private static TopicPlan holdIfCopy(RequestContext context, ClusterImage image, TopicPlan plan) {
+        return ReadOnly.followsAnotherCluster(image)
+                        && context.access().isBroker()
+                        && plan instanceof Planned(CreateTopic command)
+                        && command.configs().containsKey(TopicConfigs.COPIED_FROM)
+                ? new Planned(StandbyMarks.held(command))
+                : plan;
     }
 
     private Optional<Refused> configError(ClusterImage image, String topic, Map<String, String> configs) {

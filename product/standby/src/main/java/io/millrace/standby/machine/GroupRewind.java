@@ -14,12 +14,19 @@ final class GroupRewind {
     /**
      * Only the offsets of a group without members can be set. The members of a consumer group are removed, and join again. Other groups end the round.
      *
-     * @param limits the new ends of the topics' partitions
+     * @param ends the new ends of the topics' partitions. They limit the saved cut, which can have open transactions
+     * @param limits the highest offsets of the other groups
      */
-    static Step run(List<TopicImage> topics, Map<TopicPartition, Long> limits, Supplier<Step> then) {
+    static Step run(
+            List<TopicImage> topics,
+            Map<TopicPartition, Long> ends,
+            Map<TopicPartition, Long> limits,
+            Supplier<Step> then) {
         return GroupFollowing.readOwn(topics, groups -> {
             List<GroupEdit> edits = groups.stream()
-                    .flatMap(group -> GroupEdit.between(group, group.within(limits), Set.of()).stream())
+                    .flatMap(group -> GroupEdit.between(
+                            group, group.within(group.name().equals(SavedCut.GROUP) ? ends : limits), Set.of())
+                            .stream())
                     .toList();
             Supplier<Step> again =
                     () -> new Step.EditGroups(edits, refused -> refused.isEmpty() ? then.get() : blockedBy(refused));

@@ -67,7 +67,7 @@ final class Promotion {
                 kept.merge(partition, CopyQueries.uploaded(at.image(), topic, partition.partition()), Math::max);
             }
         }
-        return GroupRewind.run(copies, kept, () -> open(at, copies, kept));
+        return GroupRewind.run(copies, kept, kept, () -> open(at, copies, kept));
     }
 
     private static Step open(Situation at, List<TopicImage> copies, Map<TopicPartition, Long> kept) {

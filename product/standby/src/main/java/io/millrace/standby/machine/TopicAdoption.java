@@ -50,7 +50,13 @@ record TopicAdoption(
                 () -> at.mark(PairRules.remark(at.image(), CopyMark.Role.STOPPED, CopyMark.Role.COPY), then);
         return at.afterMarks(
                 stopped,
-                () -> at.ownOffsets(Step.Bound.STABLE, partitions, ends -> GroupRewind.run(stopped, ends, copy)));
+                () -> at.ownOffsets(
+                        Step.Bound.END,
+                        partitions,
+                        ends -> at.ownOffsets(
+                                Step.Bound.STABLE,
+                                partitions,
+                                stable -> GroupRewind.run(stopped, ends, stable, copy))));
     }
 
     /** @param settled the ids of the held topics whose leaders are known to take no more records */

@@ -1,9 +1,9 @@
 package io.millrace.coordinator.group;
 
 import io.millrace.coordinator.ShardElectionListener;
+import io.millrace.coordinator.group.record.OffsetCommitKey;
 import io.millrace.coordinator.group.record.ShareStateTopic;
 import io.millrace.coordinator.group.share.ShareGroupPartitions;
-import io.millrace.coordinator.group.state.PendingOffsets;
 import io.millrace.coordinator.group.streams.StreamsHeartbeat;
 import io.millrace.protocol.TransactionMarker;
 import io.millrace.storage.TransactionVerificationState;
@@ -116,7 +116,7 @@ public interface GroupCoordinator extends ShardElectionListener, AutoCloseable {
             GroupClient client, TransactionalProducer producer, OffsetCommitRequestData request);
 
     /** Returns the offsets that the open transactions of some producers have committed in a shard. Fails with the shard's error. */
-    CompletableFuture<List<PendingOffsets.OfProducer>> pendingOffsets(int shard, Set<Long> producerIds);
+    CompletableFuture<List<PendingOffset>> pendingOffsets(int shard, Set<Long> producerIds);
 
     /** Returns the committed offsets of one group. Returns all of them if the topics of the request are null. */
     CompletableFuture<OffsetFetchResponseGroup> fetchOffsets(
@@ -163,6 +163,9 @@ public interface GroupCoordinator extends ShardElectionListener, AutoCloseable {
             this(apiVersion, clientId, clientHost, _ -> false, false);
         }
     }
+
+    /** An offset that the open transaction of a producer has committed. */
+    record PendingOffset(long producerId, OffsetCommitKey key) {}
 
     /**
      * The producer of a transaction.

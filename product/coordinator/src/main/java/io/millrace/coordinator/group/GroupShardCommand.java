@@ -4,11 +4,11 @@ import io.millrace.coordinator.EncodedRecord;
 import io.millrace.coordinator.ReplyHandle;
 import io.millrace.coordinator.ShardRouter.ShardList;
 import io.millrace.coordinator.group.GroupCoordinator.GroupClient;
+import io.millrace.coordinator.group.GroupCoordinator.PendingOffset;
 import io.millrace.coordinator.group.GroupCoordinator.TransactionalProducer;
 import io.millrace.coordinator.group.consumer.ScheduledCheck;
 import io.millrace.coordinator.group.record.ShareStateTopic;
 import io.millrace.coordinator.group.share.ShareGroupPartitions;
-import io.millrace.coordinator.group.state.PendingOffsets;
 import io.millrace.coordinator.group.streams.StreamsHeartbeat;
 import java.util.List;
 import java.util.Set;
@@ -109,7 +109,7 @@ public sealed interface GroupShardCommand {
             implements GroupShardCommand {}
 
     /** Lists the offsets that the open transactions of some producers have committed. */
-    record ListPendingOffsets(Set<Long> producerIds, ReplyHandle<ShardList<PendingOffsets.OfProducer>> replyHandle)
+    record ListPendingOffsets(Set<Long> producerIds, ReplyHandle<ShardList<PendingOffset>> replyHandle)
             implements GroupShardCommand {}
 
     /** Finds the partitions of a share group that have delivery state. */

@@ -1,6 +1,5 @@
 package io.millrace.standby.director;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Multimaps;
 import io.millrace.broker.groups.CoordinatorLookup;
 import io.millrace.client.AdminResponses;
@@ -96,8 +95,10 @@ public record CopyChanges(
                                 .setValue(value)));
         var request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
         request.topics().add(created);
-        var result = Iterables.getOnlyElement(
-                send(request, new CreateTopicsResponseData()).topics());
+        var result = send(request, new CreateTopicsResponseData())
+                .topics()
+                .iterator()
+                .next();
         require(result.errorCode(), result.errorMessage());
         return result.topicId();
     }

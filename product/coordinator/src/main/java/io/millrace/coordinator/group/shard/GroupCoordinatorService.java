@@ -20,7 +20,6 @@ import io.millrace.coordinator.group.record.ShareStateTopic;
 import io.millrace.coordinator.group.share.ShareGroupHeartbeat;
 import io.millrace.coordinator.group.share.ShareGroupPartitions;
 import io.millrace.coordinator.group.state.GroupShardChange;
-import io.millrace.coordinator.group.state.PendingOffsets;
 import io.millrace.coordinator.group.streams.HeartbeatRequestValidation;
 import io.millrace.coordinator.group.streams.StreamsHeartbeat;
 import io.millrace.coordinator.share.SharePartitionKey;
@@ -354,8 +353,8 @@ public final class GroupCoordinatorService extends ShardedCoordinator implements
     }
 
     @Override
-    public CompletableFuture<List<PendingOffsets.OfProducer>> pendingOffsets(int shard, Set<Long> producerIds) {
-        return runtime.<ShardRouter.ShardList<PendingOffsets.OfProducer>>submit(
+    public CompletableFuture<List<PendingOffset>> pendingOffsets(int shard, Set<Long> producerIds) {
+        return runtime.<ShardRouter.ShardList<PendingOffset>>submit(
                         shard,
                         error -> new ShardRouter.ShardList<>(error, List.of()),
                         replyHandle -> new GroupShardCommand.ListPendingOffsets(producerIds, replyHandle))

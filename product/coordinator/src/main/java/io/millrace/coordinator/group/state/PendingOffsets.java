@@ -2,6 +2,7 @@ package io.millrace.coordinator.group.state;
 
 import io.millrace.coordinator.UndoLog;
 import io.millrace.coordinator.UndoMap;
+import io.millrace.coordinator.group.GroupCoordinator.PendingOffset;
 import io.millrace.coordinator.group.record.OffsetCommitKey;
 import io.millrace.coordinator.group.record.OffsetCommitValue;
 import io.millrace.protocol.state.HeapSizes;
@@ -137,15 +138,12 @@ public final class PendingOffsets {
         }
     }
 
-    /** An offset that the open transaction of a producer has committed. */
-    public record OfProducer(long producerId, OffsetCommitKey key) {}
-
     /** Returns the offsets of some transactions, also those that have since been replaced or deleted. */
-    public List<OfProducer> of(Set<Long> producerIds) {
-        List<OfProducer> offsets = new ArrayList<>();
+    public List<PendingOffset> of(Set<Long> producerIds) {
+        List<PendingOffset> offsets = new ArrayList<>();
         for (long producerId : producerIds) {
             for (OffsetList offset = byProducer.get(producerId); offset != null; offset = offset.next()) {
-                offsets.add(new OfProducer(producerId, offset.key()));
+                offsets.add(new PendingOffset(producerId, offset.key()));
             }
         }
         return offsets;

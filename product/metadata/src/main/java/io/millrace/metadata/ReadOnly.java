@@ -13,9 +13,6 @@ import org.apache.kafka.common.config.TopicConfig;
  * has its own answer for records, which changes only with its leader epoch.
  */
 public final class ReadOnly {
-    /** The group in whose offsets a standby stores its last cut. */
-    public static final String SAVED_CUT_GROUP = "__millrace_standby";
-
     private ReadOnly() {}
 
     /** Whether another cluster decides the topics and schemas of this one. */
@@ -49,74 +46,68 @@ public final class ReadOnly {
     }
 
     /**
-     * Returns the reason why a standby does not create a topic automatically: it would acknowledge the records of a producer that has the wrong
-     * address. Topics outside the link are this cluster's own.
+     * Returns the reason why a standby creates no topic of this name for a client: it would acknowledge the records of a producer that has the
+     * wrong address, and could not copy the primary's topic. Topics outside the link are this cluster's own.
      */
-    public static Optional<String> automaticTopic(ClusterImage image, String topic) {
+    public static Optional<String> topicOfClient(ClusterImage image, String topic) {
         return StandbyMarks.link(image)
-                .filter(link -> belongsToPrimary(link, topic))
+                .filter(link -> link.phase() != StandbyLink.Phase.PROMOTED && belongsToPrimary(link, topic))
                 .map(
-                        link -> "This cluster is a standby, and does not create the topic " + topic
-                                + " automatically. Write to its primary, or run 'millrace topic create TOPIC' for a topic of its own.");
+                        link -> "This cluster is a standby, so create the topic " + topic + " on "
+                                + link.primaryAddress()
+                                + ". For a topic of its own, first add the name to --exclude of 'millrace standby create --from HOST:PORT'.");
     }
 
     private static boolean belongsToPrimary(StandbyLink link, String topic) {
         return !InternalTopics.isReserved(topic) && link.selection().test(topic);
     }
 
-    /** Whether groups cannot commit offsets for a topic, because the new primary would not get them. This also binds brokers. */
-    public static boolean refusesOffsets(ClusterImage image, String topic) {
+    /** Whether a group cannot commit offsets for a topic, because the new primary would not get them. This also binds brokers. */
+    public static boolean refusesOffsets(ClusterImage image, String group, String topic) {
         return linkOfFormerPrimary(image).isPresent()
-                && StandbyMarks.of(image, topic).isReadOnly();
+                && linkThatCopies(image, group, topic).isPresent();
     }
 
     /**
-     * Returns the reason why clients cannot change offsets or take jobs for a group in a topic. A standby refuses the groups of its primary, because
-     * their consumers would process records in both clusters. A former primary refuses all groups until it copies the topic.
+     * Returns the reason why clients cannot change offsets or take jobs for a group in a topic. An offset of this cluster would make the group
+     * skip records after a promotion, if the primary has that group or gets it later.
      */
     public static Optional<String> group(ClusterImage image, String group, String topic) {
-        CopyMark mark = StandbyMarks.of(image, topic);
-        if (!mark.isReadOnly()) {
-            return Optional.empty();
-        }
-        return StandbyMarks.link(image)
-                .filter(link -> {
-                    PairRole role = StandbyMarks.role(image, link.primaryId());
-                    boolean wasPrimary = !mark.isCopy() && role.epoch().number() > 0;
-                    return role.refusesClients()
-                            || image.state().has(StateParts.COPIED_GROUPS, group)
-                            || (role.kind() == PairRole.Kind.STANDBY && wasPrimary);
-                })
-                .map(link -> copiedGroup(link, group) + ", or read here with another group.");
+        return linkThatCopies(image, group, topic)
+                .map(
+                        link -> "This cluster is a standby, and copies the offsets of the group " + group
+                                + " from its primary. Run the same command with --bootstrap " + link.primaryAddress()
+                                + ". For a group of its own, first add the name to --exclude-group of 'millrace standby create --from HOST:PORT'.");
     }
 
     /** Whether a standby sets a group's offsets in a topic even while the group has members. Those members can neither commit nor take jobs there. */
     public static boolean copiesOffsets(ClusterImage image, String group, String topic) {
         return StandbyMarks.of(image, topic).role() == CopyMark.Role.COPY
-                && image.state().has(StateParts.COPIED_GROUPS, group);
+                && linkThatCopies(image, group, topic).isPresent();
+    }
+
+    /** Below feature level 12, a standby accepts all commits, because its director may be a client. */
+    private static Optional<StandbyLink> linkThatCopies(ClusterImage image, String group, String topic) {
+        return StandbyMarks.link(image)
+                .filter(link -> StandbyMarks.storesRoles(image)
+                        && StandbyMarks.of(image, topic).isReadOnly()
+                        && !link.isOwnGroup(group));
     }
 
     /**
-     * Returns the reason why clients cannot delete a group: the next cut would restore it, or the new primary would keep it. Below feature level 12,
-     * the director may be a client.
+     * Returns the reason why clients cannot delete a group: the next cut would restore it, or the new primary would keep it.
      *
      * @param topics those in which the group has offsets
      */
     public static Optional<String> groupDeletion(ClusterImage image, String group, Collection<String> topics) {
-        Optional<StandbyLink> link = StandbyMarks.link(image).filter(_ -> StandbyMarks.storesRoles(image));
-        if (group.equals(SAVED_CUT_GROUP)) {
-            return link.map(
-                    _ -> "This standby stores its last cut in the group " + group + ". A promotion deletes it.");
+        if (group.equals(StandbyLink.SAVED_CUT_GROUP)) {
+            return StandbyMarks.link(image)
+                    .filter(_ -> StandbyMarks.storesRoles(image))
+                    .map(_ -> "This standby stores its last cut in the group " + group + ". A promotion deletes it.");
         }
-        return link.filter(_ -> image.state().has(StateParts.COPIED_GROUPS, group)
-                        || topics.stream()
-                                .anyMatch(topic -> group(image, group, topic).isPresent()))
-                .map(present -> copiedGroup(present, group) + '.');
-    }
-
-    private static String copiedGroup(StandbyLink link, String group) {
-        return "This cluster is a standby, and copies the offsets of the group " + group
-                + " from its primary. Run the same command with --bootstrap " + link.primaryAddress();
+        return topics.stream()
+                .flatMap(topic -> group(image, group, topic).stream())
+                .findFirst();
     }
 
     private static Optional<StandbyLink> linkOfFormerPrimary(ClusterImage image) {

@@ -135,13 +135,9 @@ public final class StateParts {
     public static final StatePart<String, InheritedKeys> COPY_INHERITED_KEYS =
             part(28, "inherited keys of copies", TOPIC, InheritedKeys.class, IN_NO_COPY);
 
-    /** By the id of the other cluster. Only {@link MetadataCommand.ChangeStandby} changes a role. This part and the next four need level 12. */
+    /** By the id of the other cluster. Only {@link MetadataCommand.ChangeStandby} changes a role. This part and the next three need level 12. */
     public static final StatePart<String, PairRole> PAIR_ROLES =
             part(29, "pair roles", NAME, PairRole.class, IN_NO_COPY);
-
-    /** Marks the groups of a standby that belong to its primary. Only these are deleted when the primary lacks them. */
-    public static final StatePart<String, Boolean> COPIED_GROUPS =
-            part(30, "copied groups", GROUP, Boolean.class, IN_NO_COPY);
 
     /** Marks the topics that a forced promotion would leave without their part of some transactions. A mark outlasts the copy's deletion. */
     public static final StatePart<String, Boolean> INCOMPLETE_COPIES =

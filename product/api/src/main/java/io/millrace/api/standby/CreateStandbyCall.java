@@ -13,7 +13,7 @@ public final class CreateStandbyCall {
 
     /**
      * @param heldTopicIds topics that take no more records from now on, because their copies are about to be promoted
-     * @param omitted what stays as it is if there is a link already
+     * @param omitted what stays as it is if there is a link already. So do its own groups, if the request has none
      * @param switchEpoch that of a planned switch, which holds only while the primary has this epoch. Empty in an operator's request, and below
      *     feature level 12
      */
@@ -31,7 +31,7 @@ public final class CreateStandbyCall {
     }
 
     /** The settings of the link after the change. */
-    public record Settings(List<String> included, List<String> excluded, long keepMs) {}
+    public record Settings(List<String> included, List<String> excluded, List<String> excludedGroups, long keepMs) {}
 
     private CreateStandbyCall() {}
 }

@@ -1,5 +1,6 @@
 package io.millrace.api.standby;
 
+import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.protocol.operation.OperationType;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -87,7 +88,16 @@ public record StandbyStatus(
 
     public static StandbyStatus ofPrimary(Peer peer) {
         return new StandbyStatus(
-                NONE, "", "", new Selection(List.of(), List.of()), UNKNOWN, "", List.of(), List.of(), List.of(), peer);
+                NONE,
+                "",
+                "",
+                new Selection(List.of(), List.of(), List.of()),
+                UNKNOWN,
+                "",
+                List.of(),
+                List.of(),
+                List.of(),
+                peer);
     }
 
     /** Returns the refusals that apply to a request. */
@@ -99,8 +109,13 @@ public record StandbyStatus(
                 .toList();
     }
 
-    /** The patterns of {@code --topic} and {@code --exclude}. */
-    public record Selection(List<String> included, List<String> excluded) {}
+    /** The patterns of {@code --topic}, {@code --exclude} and {@code --exclude-group}. */
+    public record Selection(List<String> included, List<String> excluded, List<String> excludedGroups) {
+        public static Selection of(StandbyLink link) {
+            return new Selection(
+                    link.included(), link.excluded(), link.ownGroups().orElse(List.of()));
+        }
+    }
 
     /**
      * @param lag the records that the primary had at the last contact, and this cluster lacks

@@ -164,7 +164,7 @@ public final class AutoTopics {
 
     /** @param setting the key that lets the broker create the topic */
     private Errors submitFor(ClientAccess client, CreatableTopic request, String setting) {
-        Optional<String> refusal = ReadOnly.automaticTopic(metadata.image(), request.name());
+        Optional<String> refusal = ReadOnly.topicOfClient(metadata.image(), request.name());
         if (refusal.isPresent()) {
             // Clients retry after this error, so a consumer finds the topic when it has been copied.
             logRefusal(request.name(), new Refused(Errors.UNKNOWN_TOPIC_OR_PARTITION, refusal.get()));

@@ -41,6 +41,7 @@ import picocli.CommandLine.Option;
         """, footer = """
         Examples:
           millrace standby create --from primary:9092 --from-config primary.properties
+          millrace standby create --from primary:9092 --exclude-group 'reports.*'
           millrace standby create --from promoted:9092 --rewind\
         """)
 final class StandbyCreateCommand extends StandbySubcommand {
@@ -56,6 +57,9 @@ final class StandbyCreateCommand extends StandbySubcommand {
 
     @Mixin
     TopicOptions topics = new TopicOptions();
+
+    @Mixin
+    OwnGroupsOption groups = new OwnGroupsOption();
 
     @Option(
             names = "--keep",
@@ -115,9 +119,12 @@ final class StandbyCreateCommand extends StandbySubcommand {
                     wayBack,
                     topics.included,
                     topics.excluded,
+                    groups.patterns(own),
                     keepMs,
                     rewinds,
                     StandbyLink.Phase.FOLLOWING);
+            OwnGroupsOption.requireKept(admin, status(admin).selection().excludedGroups(), link);
+            OwnGroupsOption.uncopied(primary, link).ifPresent(this::warn);
             if (rewinds) {
                 showRewind(admin, primary, own.clusterId(), link, omitted);
             }
@@ -153,6 +160,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
                 .ifPresent(former -> {
                     topics.included.addAll(omitted.contains(Setting.INCLUDED) ? former.included() : List.of());
                     topics.excluded.addAll(omitted.contains(Setting.EXCLUDED) ? former.excluded() : List.of());
+                    groups.given.addAll(groups.given.isEmpty() ? former.excludedGroups() : List.of());
                 });
     }
 
@@ -174,6 +182,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
         return "It copies " + (settings.included().isEmpty() ? "all topics" : String.join(", ", settings.included()))
                 + (settings.excluded().isEmpty() ? "" : " but " + String.join(", ", settings.excluded()))
                 + ", and delays deletions by " + Amounts.duration(settings.keepMs()) + '.'
+                + ownGroups(settings.excludedGroups()).map(text -> ' ' + text).orElse("")
                 + (settings.included().isEmpty() && settings.excluded().isEmpty()
                         ? ""
                         : " Other copies that exist already go on, until you delete them here.");

@@ -156,7 +156,12 @@ final class StandbyPromoteCommand extends StandbySubcommand {
         Stream<String> ofTopics = status.topics().stream()
                 .filter(topic -> !topic.problem().isEmpty() && !topic.state().equals(StandbyStatus.DELETED))
                 .map(topic -> Table.printable(topic.name() + ": " + topic.problem()));
-        return Stream.concat(ofTopics, groupsBehind(status).stream()).toList();
+        return Stream.of(
+                        ofTopics,
+                        groupsBehind(status).stream(),
+                        ownGroups(status.selection().excludedGroups()).stream())
+                .flatMap(texts -> texts)
+                .toList();
     }
 
     /** Returns sentences about the other cluster. */
@@ -207,9 +212,14 @@ final class StandbyPromoteCommand extends StandbySubcommand {
 
     /** Without them, the former primary would also get all other topics, users and ACLs. */
     private static String options(StandbyStatus.Selection selection) {
-        return Stream.concat(
-                        selection.included().stream().map(pattern -> " --topic " + UntrustedText.shellWord(pattern)),
-                        selection.excluded().stream().map(pattern -> " --exclude " + UntrustedText.shellWord(pattern)))
+        return options("--topic", selection.included())
+                + options("--exclude", selection.excluded())
+                + options("--exclude-group", selection.excludedGroups());
+    }
+
+    private static String options(String name, List<String> patterns) {
+        return patterns.stream()
+                .map(pattern -> ' ' + name + ' ' + UntrustedText.shellWord(pattern))
                 .collect(Collectors.joining());
     }
 

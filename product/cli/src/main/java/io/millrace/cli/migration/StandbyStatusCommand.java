@@ -63,6 +63,9 @@ final class StandbyStatusCommand extends StandbySubcommand {
                 + (status.topics().isEmpty() ? "" : table.text())
                 + problems.map(problem -> Table.printable(problem) + '\n').collect(Collectors.joining())
                 + groupsBehind(status).map(text -> text + '\n').orElse("")
+                + ownGroups(status.selection().excludedGroups())
+                        .map(text -> text + '\n')
+                        .orElse("")
                 + possibleLoss(status) + '\n';
     }
 

@@ -67,6 +67,14 @@ abstract class StandbySubcommand extends ResultCommand {
                                 + ". Stop their members in this cluster, or give those another group.");
     }
 
+    /** Returns a sentence, unless there are no patterns. */
+    static Optional<String> ownGroups(List<String> patterns) {
+        return Optional.of(patterns)
+                .filter(_ -> !patterns.isEmpty())
+                .map(_ -> "Each cluster has its own offsets for these groups: "
+                        + Table.printable(String.join(", ", patterns)) + '.');
+    }
+
     /** Returns a sentence. */
     static String possibleLoss(StandbyStatus status) {
         if (status.problem().endsWith(StandbyStatus.ROLE_BACK_ADVICE)) {

@@ -20,6 +20,8 @@ import org.apache.kafka.common.config.SaslConfigs;
  *
  * @param primary the settings of a client for the primary, and {@code own} those for this cluster. A planned switch exchanges them
  * @param included patterns of topics; empty for the whole cluster
+ * @param ownGroups patterns of the groups that are not copied, so that each cluster has its own offsets for them. Absent if the link is from
+ *     before feature level 12. A standby then deletes no group, because it may have readers that the operator has yet to name
  * @param keepMs the delay before a loss of records on the primary is copied
  * @param rewinds whether records that the primary lacks may be truncated
  */
@@ -29,9 +31,13 @@ public record StandbyLink(
         Map<String, String> own,
         List<String> included,
         List<String> excluded,
+        Optional<List<String>> ownGroups,
         long keepMs,
         boolean rewinds,
         Phase phase) {
+    /** The group in whose offsets a standby stores its last cut. */
+    public static final String SAVED_CUT_GROUP = "__millrace_standby";
+
     private static final Pattern USER = Pattern.compile("\\susername\\s*=\\s*(?:\"([^\"]*)\"|'([^']*)'|([^\\s;]+))");
 
     /** In their order. A promotion goes through SWITCHING and STOPPED, or through FORCED. */
@@ -56,17 +62,25 @@ public record StandbyLink(
     }
 
     public StandbyLink in(Phase next) {
-        return new StandbyLink(primaryId, primary, own, included, excluded, keepMs, rewinds, next);
+        return new StandbyLink(primaryId, primary, own, included, excluded, ownGroups, keepMs, rewinds, next);
     }
 
     /** Returns the link that the primary gets in a planned switch. */
     public StandbyLink reversed(String ownId, Map<String, String> presentOwn) {
-        return new StandbyLink(ownId, presentOwn, primary, included, excluded, keepMs, false, Phase.FOLLOWING);
+        return new StandbyLink(
+                ownId, presentOwn, primary, included, excluded, ownGroups, keepMs, false, Phase.FOLLOWING);
     }
 
     /** Returns the test for the names of the topics that the patterns choose. */
     public Predicate<String> selection() {
         return selection(included, excluded);
+    }
+
+    /** Whether the link leaves a group out. */
+    public boolean isOwnGroup(String group) {
+        return group.equals(SAVED_CUT_GROUP)
+                || ownGroups.orElse(List.of()).stream()
+                        .anyMatch(pattern -> Wildcards.matcher(pattern).test(group));
     }
 
     public boolean hasAllTopics() {

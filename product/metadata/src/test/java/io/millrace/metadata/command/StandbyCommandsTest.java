@@ -34,6 +34,7 @@ class StandbyCommandsTest {
             Map.of(),
             List.of("a*"),
             List.of(),
+            Optional.empty(),
             1,
             false,
             StandbyLink.Phase.FOLLOWING));

@@ -67,9 +67,8 @@ final class TopicCopy {
 
     /** Returns the configuration that a new topic would have in the target. */
     private Config probe(Map<String, String> configs) {
-        var probe = new NewTopic("defaults-" + UUID.randomUUID(), Optional.of(1), replicas).configs(configs);
-        return await(
-                new ResourceWriter(admin, true).createTopics(List.of(probe)).config(probe.name()));
+        return target.validate(
+                new NewTopic("defaults-" + UUID.randomUUID(), Optional.of(1), replicas).configs(configs));
     }
 
     private boolean targetAccepts(Map<String, String> configs) {

@@ -61,8 +61,8 @@ class ReplacedPartitionTest {
             apply(new RegisterBroker(new BrokerRegistration(id, new Uuid(1, id), 0, List.of(), null, false)));
         }
         apply(new CreateTopic("t", TOPIC_ID, List.of(List.of(1, 2)), Map.of()));
-        var link =
-                new StandbyLink("p", Map.of(), Map.of(), List.of(), List.of(), 0, false, StandbyLink.Phase.FOLLOWING);
+        var link = new StandbyLink(
+                "p", Map.of(), Map.of(), List.of(), List.of(), Optional.empty(), 0, false, StandbyLink.Phase.FOLLOWING);
 
         apply(new ChangeStandby(
                 Optional.empty(),

@@ -39,7 +39,7 @@ record TargetTopic(RestCall call, String name) {
 
     private CompletableFuture<TopicImage> create() {
         if (!call.sources().createsTopics().getAsBoolean()
-                || ReadOnly.automaticTopic(call.image(), name).isPresent()) {
+                || ReadOnly.topicOfClient(call.image(), name).isPresent()) {
             throw RestCall.unknownTopic(name);
         }
         var request = new MetadataRequestData()

@@ -21,7 +21,6 @@ import io.millrace.standby.machine.GroupProgress;
 import io.millrace.standby.machine.SavedCut;
 import io.millrace.standby.machine.Step;
 import io.millrace.standby.operation.ReadFinishedJobsOperation.Queue;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,13 +32,11 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.KafkaException;
@@ -107,17 +104,17 @@ final class GroupSteps {
     }
 
     /** Leaves out the groups whose coordinator is not available. They cannot commit. */
-    List<GroupProgress> ofPrimary(Set<String> topics) {
-        Admin primary = clusters.other().admin();
-        Collection<GroupListing> listings =
-                AdminResponses.await(primary.listGroups(new ListGroupsOptions().timeoutMs(LogSteps.READ_TIMEOUT_MS))
-                        .valid());
-        Map<Boolean, List<String>> byShare = listings.stream()
-                .collect(Collectors.partitioningBy(
-                        group -> group.type().equals(Optional.of(GroupType.SHARE)),
-                        Collectors.mapping(GroupListing::groupId, Collectors.toList())));
-        var reader = new OffsetReader(primary).withTimeoutMs(LogSteps.READ_TIMEOUT_MS);
-        List<GroupProgress> withOffsets = Stream.concat(
+    List<GroupProgress> list(Step.Side side) {
+        Admin admin = clusters.of(side).admin();
+        Map<Boolean, List<String>> byShare =
+                AdminResponses.await(admin.listGroups(new ListGroupsOptions().timeoutMs(LogSteps.READ_TIMEOUT_MS))
+                                .valid())
+                        .stream()
+                        .collect(Collectors.partitioningBy(
+                                group -> group.type().equals(Optional.of(GroupType.SHARE)),
+                                Collectors.mapping(GroupListing::groupId, Collectors.toList())));
+        var reader = new OffsetReader(admin).withTimeoutMs(LogSteps.READ_TIMEOUT_MS);
+        return Stream.concat(
                         read(
                                 reader.requestCommitted(byShare.getOrDefault(false, List.of())),
                                 false,
@@ -126,39 +123,7 @@ final class GroupSteps {
                                 reader.requestShareStates(byShare.getOrDefault(true, List.of())),
                                 true,
                                 SharePartitionOffsetInfo::startOffset))
-                .filter(group -> isInAny(group.positions().keySet(), topics))
                 .toList();
-        Set<String> known = withOffsets.stream().map(GroupProgress::name).collect(Collectors.toSet());
-        List<String> others = listings.stream()
-                .filter(group -> group.protocol().equals(ConsumerProtocol.PROTOCOL_TYPE)
-                        && !group.groupState().equals(Optional.of(GroupState.EMPTY))
-                        && !known.contains(group.groupId()))
-                .map(GroupListing::groupId)
-                .toList();
-        return Stream.concat(withOffsets.stream(), withMembers(primary, others, topics))
-                .toList();
-    }
-
-    /** Returns those of the consumer groups whose members are assigned one of the topics. */
-    private static Stream<GroupProgress> withMembers(Admin primary, List<String> groups, Set<String> topics) {
-        var options = new DescribeConsumerGroupsOptions().timeoutMs(LogSteps.READ_TIMEOUT_MS);
-        return Pieces.of(groups, String::length).stream()
-                .flatMap(piece -> primary.describeConsumerGroups(piece, options).describedGroups().entrySet().stream())
-                .filter(response -> {
-                    try {
-                        return AdminResponses.await(response.getValue()).members().stream()
-                                .anyMatch(member -> isInAny(member.assignment().topicPartitions(), topics));
-                    } catch (KafkaException | IllegalArgumentException e) {
-                        // The group may be gone, or have an assignment that only its own clients can decode.
-                        LOG.debug("Cannot describe the group {} of the primary", response.getKey(), e);
-                        return false;
-                    }
-                })
-                .map(response -> new GroupProgress(response.getKey(), false, Map.of()));
-    }
-
-    private static boolean isInAny(Set<TopicPartition> partitions, Set<String> topics) {
-        return partitions.stream().anyMatch(partition -> topics.contains(partition.topic()));
     }
 
     private static <T> Stream<GroupProgress> read(
@@ -173,7 +138,7 @@ final class GroupSteps {
                 });
                 return Stream.of(new GroupProgress(response.getKey(), isShare, positions));
             } catch (RetriableException | GroupIdNotFoundException e) {
-                LOG.debug("Cannot read the group {} of the primary", response.getKey(), e);
+                LOG.debug("Cannot read the group {}", response.getKey(), e);
                 return Stream.empty();
             }
         });

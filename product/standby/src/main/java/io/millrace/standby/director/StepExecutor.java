@@ -57,7 +57,7 @@ final class StepExecutor {
             case Step.Abort each -> after(() -> logs.abort(each.transactions()), each.then());
             case Step.Purge each -> after(() -> topics.purge(each.starts()), each.then());
             case Step.TakeCut each -> with(groups.takeCut(each.side(), each.topicIds()), each.then());
-            case Step.ReadGroups each -> with(groups.ofPrimary(each.topics()), each.then());
+            case Step.ReadGroups each -> with(groups.list(each.side()), each.then());
             case Step.ReadSavedCut each -> with(groups.savedCut(), each.then());
             case Step.SaveCut each -> after(() -> groups.save(each.changes()), each.then());
             case Step.DeleteSavedCut each -> after(groups::deleteSavedCut, each.then());

@@ -37,9 +37,6 @@ final class Cuts {
     private final CopiedTopics topics;
     private Optional<Taken> pending = Optional.empty();
 
-    /** The primary's groups that read the link's topics in this round, without their offsets. A cut lacks those that have not committed there. */
-    private List<GroupProgress> listed = List.of();
-
     /**
      * @param primary as it was before the cut
      * @param stable the primary's last stable offsets before the cut, which has the markers of all earlier records
@@ -200,13 +197,10 @@ final class Cuts {
 
     /** See {@link GroupFollowing#start}. The pending cut gets the groups too, or it would remove them again. */
     Step startGroups(Primary primary, Supplier<Step> then) {
-        return new Step.ReadGroups(topics.covered(primary).keySet(), all -> {
-            listed = all.stream().map(GroupFollowing::emptied).toList();
-            return GroupFollowing.start(at, primary, all, groups -> {
-                pending = pending.map(taken ->
-                        new Taken(taken.cut().withMissing(groups), taken.primary(), taken.stable(), taken.timeMs()));
-                return then.get();
-            });
+        return GroupFollowing.start(at, primary, groups -> {
+            pending = pending.map(taken ->
+                    new Taken(taken.cut().withMissing(groups), taken.primary(), taken.stable(), taken.timeMs()));
+            return then.get();
         });
     }
 
@@ -241,7 +235,7 @@ final class Cuts {
                     () -> noteTime(
                             taken.timeMs(),
                             ends.keySet(),
-                            () -> GroupFollowing.copy(at, taken.cut().withMissing(listed), ends, stopped, () -> {
+                            () -> GroupFollowing.copy(at, taken.cut(), ends, stopped, () -> {
                                 at.found.saved = new SavedCut(points, taken.timeMs());
                                 return then.get();
                             })));

@@ -52,9 +52,7 @@ public final class Descriptions {
 
     private static DescribePrimaryCall.Standing standing(PairRole role) {
         return new DescribePrimaryCall.Standing(
-                role.epoch(),
-                role.kind(),
-                role.peerLink().map(link -> new StandbyStatus.Selection(link.included(), link.excluded())));
+                role.epoch(), role.kind(), role.peerLink().map(link -> StandbyStatus.Selection.of(link)));
     }
 
     private static long settings(ClusterImage image) {

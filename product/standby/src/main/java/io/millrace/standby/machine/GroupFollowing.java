@@ -4,10 +4,8 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.millrace.api.standby.DescribePrimaryCall.Primary;
 import io.millrace.metadata.StandbyMarks;
-import io.millrace.metadata.StateParts;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.standby.CopyMark;
-import io.millrace.metadata.state.StateChange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,14 +13,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * Gives the groups of the primary exactly its offsets, whatever has happened to them in this cluster. A group that the primary has never had
- * belongs to the readers of this cluster, and keeps its offsets.
- */
+/** Gives each group exactly the primary's offsets in the copies, unless the link leaves the group out. */
 final class GroupFollowing {
     private GroupFollowing() {}
 
@@ -37,12 +31,12 @@ final class GroupFollowing {
     }
 
     private static Step readOwn(Situation at, Function<List<GroupProgress>, Step> then) {
-        return readOwn(CopyQueries.marked(at.image(), CopyMark::isCopy), groups -> then.apply(withoutSavedCut(groups)));
+        return readOwn(CopyQueries.marked(at.image(), CopyMark::isCopy), groups -> then.apply(ofLink(at, groups)));
     }
 
-    private static List<GroupProgress> withoutSavedCut(List<GroupProgress> groups) {
+    private static List<GroupProgress> ofLink(Situation at, List<GroupProgress> groups) {
         return groups.stream()
-                .filter(group -> !group.name().equals(SavedCut.GROUP))
+                .filter(group -> !at.link.isOwnGroup(group.name()))
                 .toList();
     }
 
@@ -56,34 +50,22 @@ final class GroupFollowing {
             Map<TopicPartition, Long> ends,
             Set<TopicPartition> stopped,
             Supplier<Step> then) {
-        List<GroupProgress> wanted = withoutSavedCut(cut.groups());
-        return claim(
-                at,
-                wanted,
-                () -> readOwn(at, present -> {
-                    List<GroupEdit> edits = edits(at, present, wanted, ends, stopped);
-                    Set<String> inUse = Stream.concat(present.stream(), wanted.stream())
-                            .map(GroupProgress::name)
-                            .collect(Collectors.toSet());
-                    List<StateChange<?, ?>> gone = at.newerState().keys(StateParts.COPIED_GROUPS).stream()
-                            .filter(name -> !inUse.contains(name))
-                            .sorted()
-                            .<StateChange<?, ?>>map(StateParts.COPIED_GROUPS::remove)
-                            .toList();
-                    Supplier<Step> apply = () -> edit(edits, refused -> {
-                        at.found.groupsBehind = refused;
-                        // Members keep offsets from being deleted. The primary may be lost before they stop.
-                        List<GroupEdit> resets = edits.stream()
-                                .filter(edit -> refused.contains(edit.set().name())
-                                        && !edit.deleted().isEmpty())
-                                .map(GroupEdit::resettingDeleted)
-                                .toList();
-                        return edit(resets, _ -> at.storeNewer(gone, then));
-                    });
-                    return needsCount(at, present, edits)
-                            ? PeerContact.raiseCount(at, count -> PeerContact.requireHistory(at, count, apply))
-                            : apply.get();
-                }));
+        return readOwn(at, present -> {
+            List<GroupEdit> edits = edits(at, present, ofLink(at, cut.groups()), ends, stopped);
+            Supplier<Step> apply = () -> edit(edits, refused -> {
+                at.found.groupsBehind = refused;
+                // Members keep offsets from being deleted. The primary may be lost before they stop.
+                List<GroupEdit> resets = edits.stream()
+                        .filter(edit -> refused.contains(edit.set().name())
+                                && !edit.deleted().isEmpty())
+                        .map(GroupEdit::resettingDeleted)
+                        .toList();
+                return edit(resets, _ -> then.get());
+            });
+            return needsCount(at, present, edits)
+                    ? PeerContact.raiseCount(at, count -> PeerContact.requireHistory(at, count, apply))
+                    : apply.get();
+        });
     }
 
     /**
@@ -99,36 +81,29 @@ final class GroupFollowing {
     }
 
     /**
-     * Starts the primary's groups at the beginning of the copies in which they have no offset here, or that of a trial run. A forced promotion keeps the records that have
+     * Starts the primary's groups at the beginning of the copies in which they have no offset here. A forced promotion keeps the records that have
      * arrived since the saved cut, and a group without an offset could skip them. The real offsets wait for a cut, because they may belong to its
      * transactions.
      *
-     * @param groups those of the primary
-     * @param then gets those that read copies, with the positions that they have here
+     * @param then gets these groups with the positions that they have here
      */
-    static Step start(
-            Situation at, Primary primary, List<GroupProgress> groups, Function<List<GroupProgress>, Step> then) {
+    static Step start(Situation at, Primary primary, Function<List<GroupProgress>, Step> then) {
         Set<TopicPartition> copied =
                 Set.copyOf(CopyQueries.partitions(CopyQueries.marked(at.image(), CopyMark::isCopy).stream()
                         .filter(topic -> CopyQueries.isCopyOf(at.image(), topic.name(), primary))
                         .toList()));
-        List<GroupProgress> readers = withoutSavedCut(groups).stream()
-                .map(group -> group.only(copied::contains))
-                .toList();
-        return readers.isEmpty()
-                ? then.apply(List.of())
-                : readOwn(
-                        at,
-                        present -> start(
-                                at,
-                                readers,
-                                present.stream()
-                                        .map(group -> group.only(copied::contains))
-                                        .toList(),
-                                then));
+        return new Step.ReadGroups(Step.Side.OTHER, groups -> {
+            List<GroupProgress> readers = ofLink(at, groups).stream()
+                    .map(group -> group.only(copied::contains))
+                    .filter(group -> !group.positions().isEmpty())
+                    .toList();
+            return readers.isEmpty()
+                    ? then.apply(List.of())
+                    : readOwn(at, present -> start(at, readers, present, then));
+        });
     }
 
-    /** Leaves alone the offsets that a group has from the primary or as a former primary, and a group of the other type. The cut replaces both. */
+    /** Leaves alone the offsets that a group has, as in a former primary, and a group of the other type. The cut replaces both. */
     private static Step start(
             Situation at,
             List<GroupProgress> readers,
@@ -141,10 +116,8 @@ final class GroupFollowing {
         for (GroupProgress reader : readers) {
             GroupProgress group = own.getOrDefault(reader.name(), emptied(reader));
             if (group.isShare() == reader.isShare()) {
-                GroupProgress kept = isOwn(at, group) ? group.behind(reader) : group;
-                known.add(kept.only(reader.positions()::containsKey));
-                missing.add(
-                        group.with(reader).only(partition -> !kept.positions().containsKey(partition)));
+                known.add(group.only(reader.positions()::containsKey));
+                missing.add(reader.only(partition -> !group.positions().containsKey(partition)));
             }
         }
         List<TopicPartition> partitions = missing.stream()
@@ -159,15 +132,10 @@ final class GroupFollowing {
             List<GroupEdit> edits =
                     added.stream().map(group -> new GroupEdit(Set.of(), group)).toList();
             known.addAll(added);
-            Supplier<Step> apply = () -> claim(at, known, () -> edit(edits, _ -> then.apply(known)));
+            Supplier<Step> apply = () -> edit(edits, _ -> then.apply(known));
             // A primary that has lost metadata still sends records, so its new groups are started too.
             return needsCount(at, present, edits) ? PeerContact.raiseCount(at, _ -> apply.get()) : apply.get();
         });
-    }
-
-    /** Whether readers of this cluster have committed the group's offsets. Feature level 11 does not know that. */
-    private static boolean isOwn(Situation at, GroupProgress group) {
-        return StandbyMarks.storesRoles(at.image()) && !at.newerState().has(StateParts.COPIED_GROUPS, group.name());
     }
 
     /** Deletions come first, because the primary may have given a name to a group of the other type. */
@@ -182,7 +150,7 @@ final class GroupFollowing {
         return Stream.concat(
                         own.keySet().stream()
                                 .filter(group -> !ofPrimary.containsKey(group)
-                                        && at.newerState().has(StateParts.COPIED_GROUPS, group.name())),
+                                        && at.link.ownGroups().isPresent()),
                         ofPrimary.keySet().stream())
                 .flatMap(group -> {
                     GroupProgress source = ofPrimary.getOrDefault(group, group);
@@ -194,7 +162,7 @@ final class GroupFollowing {
                 .toList();
     }
 
-    static GroupProgress emptied(GroupProgress group) {
+    private static GroupProgress emptied(GroupProgress group) {
         return new GroupProgress(group.name(), group.isShare(), Map.of());
     }
 
@@ -202,32 +170,24 @@ final class GroupFollowing {
         return edits.isEmpty() ? then.apply(List.of()) : new Step.EditGroups(edits, then);
     }
 
-    /** Notes that these groups belong to the primary. */
-    static Step claim(Situation at, List<GroupProgress> groups, Supplier<Step> then) {
-        return at.storeNewer(
-                withoutSavedCut(groups).stream()
-                        .<StateChange<?, ?>>map(group -> StateParts.COPIED_GROUPS.set(group.name(), true))
-                        .toList(),
-                then);
-    }
-
-    /** A member here has a position of its own, which it could not commit. It joins again, and then starts at the primary's offset. */
+    /**
+     * A member here has a position of its own, which it could not commit. It joins again, and then starts at the primary's offset. This takes no
+     * cut, because an offline partition would then hold up a promotion to which the primary has handed over.
+     */
     static Step restartMembers(Situation at, Supplier<Step> then) {
-        List<String> copied = at.image().state().keys(StateParts.COPIED_GROUPS).stream()
-                .sorted()
-                .toList();
-        return copied.isEmpty() ? then.get() : new Step.RemoveMembers(copied, then);
-    }
-
-    /** Feature level 11 does not know which groups are copied. */
-    static Step renew(Situation at, Supplier<Step> then) {
-        return readOwn(
-                at,
-                groups -> new Step.RenewGroups(
-                        groups.stream()
-                                .filter(group -> !StandbyMarks.storesRoles(at.image())
-                                        || at.newerState().has(StateParts.COPIED_GROUPS, group.name()))
+        return new Step.ReadGroups(
+                Step.Side.OWN,
+                groups -> new Step.RemoveMembers(
+                        ofLink(at, groups).stream()
+                                .filter(group -> group.positions().keySet().stream()
+                                        .anyMatch(partition -> StandbyMarks.of(at.image(), partition.topic())
+                                                .isCopy()))
+                                .map(GroupProgress::name)
                                 .toList(),
                         then));
+    }
+
+    static Step renew(Situation at, Supplier<Step> then) {
+        return readOwn(at, groups -> new Step.RenewGroups(groups, then));
     }
 }

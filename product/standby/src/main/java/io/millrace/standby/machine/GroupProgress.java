@@ -33,22 +33,6 @@ public record GroupProgress(String name, boolean isShare, Map<TopicPartition, Po
         return new GroupProgress(name, isShare, Map.copyOf(Maps.filterKeys(positions, isKept::test)));
     }
 
-    /** Keeps the positions that skip no record which the other group has yet to read. */
-    GroupProgress behind(GroupProgress other) {
-        return only(partition -> {
-            Position own = positions.get(partition);
-            Position theirs = other.positions.get(partition);
-            return own != null && theirs != null && own.offset <= theirs.offset && own.finished.isEmpty();
-        });
-    }
-
-    /** Adds the positions of another group, which replace those of this one. */
-    GroupProgress with(GroupProgress other) {
-        Map<TopicPartition, Position> all = new HashMap<>(positions);
-        all.putAll(other.positions);
-        return new GroupProgress(name, isShare, all);
-    }
-
     /** Keeps the partitions that have one of these ends, and nothing beyond them. */
     GroupProgress within(Map<TopicPartition, Long> ends) {
         Map<TopicPartition, Position> kept = new HashMap<>();

@@ -62,9 +62,18 @@ public final class PairRules {
                 given.own(),
                 source.apply(CreateStandbyCall.Setting.INCLUDED).included(),
                 source.apply(CreateStandbyCall.Setting.EXCLUDED).excluded(),
+                ownGroups(image, given),
                 source.apply(CreateStandbyCall.Setting.KEEP).keepMs(),
                 given.rewinds(),
                 Phase.FOLLOWING);
+    }
+
+    /** Brokers of version 1.2 would drop the patterns, so only feature level 12 stores them. */
+    private static Optional<List<String>> ownGroups(ClusterImage image, StandbyLink given) {
+        return given.ownGroups()
+                .or(() -> StandbyMarks.link(image).flatMap(StandbyLink::ownGroups))
+                .or(() -> Optional.of(List.of()))
+                .filter(_ -> StandbyMarks.storesRoles(image));
     }
 
     private static void requireValid(ClusterImage image, StandbyLink link) {

@@ -121,10 +121,11 @@ final class PlannedSwitch {
     private Step awaitOffsets(Primary primary) {
         graceStartMs = OptionalLong.of(graceStartMs.orElse(at.now.steadyMs()));
         Set<String> names = topics.covered(primary).keySet();
-        return new Step.FindOffsetTransactions(Step.Side.OTHER, (_, topic) -> names.contains(topic), open -> {
-            areOffsetsFinal = open.isEmpty();
-            return areOffsetsFinal ? SOON : fenceAfterGrace(open);
-        });
+        return new Step.FindOffsetTransactions(
+                Step.Side.OTHER, (group, topic) -> names.contains(topic) && !at.link.isOwnGroup(group), open -> {
+                    areOffsetsFinal = open.isEmpty();
+                    return areOffsetsFinal ? SOON : fenceAfterGrace(open);
+                });
     }
 
     private Step fenceAfterGrace(Set<Long> producerIds) {

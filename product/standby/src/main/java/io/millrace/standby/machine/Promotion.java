@@ -111,8 +111,7 @@ final class Promotion {
     }
 
     private static List<StateChange<?, ?>> removals(Situation at) {
-        Set<StatePart<?, ?>> parts = Set.of(
-                StateParts.COPIED_GROUPS, StateParts.INCOMPLETE_COPIES, StateParts.COPY_DELAYS, StateParts.COPY_GAPS);
+        Set<StatePart<?, ?>> parts = Set.of(StateParts.INCOMPLETE_COPIES, StateParts.COPY_DELAYS, StateParts.COPY_GAPS);
         return at.newerState().entries().stream()
                 .filter(entry -> parts.contains(entry.part()))
                 .<StateChange<?, ?>>map(StateChange::removal)

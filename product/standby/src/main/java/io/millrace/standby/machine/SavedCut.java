@@ -1,8 +1,8 @@
 package io.millrace.standby.machine;
 
 import io.millrace.api.standby.StandbyStatus;
-import io.millrace.metadata.ReadOnly;
 import io.millrace.metadata.standby.CopyMark;
+import io.millrace.metadata.standby.StandbyLink;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
@@ -13,7 +13,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 public record SavedCut(Map<TopicPartition, Point> points, long timeMs) {
     /** The cut is stored as the offsets of this group, because one commit is atomic and stays out of the metadata log. */
-    public static final String GROUP = ReadOnly.SAVED_CUT_GROUP;
+    public static final String GROUP = StandbyLink.SAVED_CUT_GROUP;
 
     public static final SavedCut NONE = new SavedCut(Map.of(), StandbyStatus.UNKNOWN);
 

@@ -89,7 +89,7 @@ public final class StatusReport {
                 state(link, found, problem),
                 link.primaryId(),
                 link.primaryAddress(),
-                new StandbyStatus.Selection(link.included(), link.excluded()),
+                StandbyStatus.Selection.of(link),
                 lagMs,
                 problem,
                 topics,

@@ -114,11 +114,8 @@ public sealed interface Step {
 
     record TakeCut(Side side, List<String> topicIds, Function<ClusterCut, Step> then) implements Step {}
 
-    /**
-     * Reads the primary's groups that have an offset or a member in one of these topics, without their finished jobs. Unlike a cut, it works while
-     * partitions are offline, and leaves out their groups.
-     */
-    record ReadGroups(Set<String> topics, Function<List<GroupProgress>, Step> then) implements Step {}
+    /** Reads a cluster's groups without their finished jobs. Unlike a cut, it works while partitions are offline, and leaves out their groups. */
+    record ReadGroups(Side side, Function<List<GroupProgress>, Step> then) implements Step {}
 
     record ReadSavedCut(Function<SavedCut, Step> then) implements Step {}
 

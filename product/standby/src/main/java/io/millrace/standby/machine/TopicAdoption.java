@@ -155,10 +155,9 @@ record TopicAdoption(
                 }
             }
         }
-        Supplier<Step> rewind = () -> Transactions.findTopics(
+        return Transactions.findTopics(
                 Step.Side.OWN,
                 CopyQueries.partitions(incomplete),
                 names -> at.markIncomplete(names, () -> at.mark(marks, then)));
-        return GroupFollowing.readOwn(used, groups -> GroupFollowing.claim(at, groups, rewind));
     }
 }

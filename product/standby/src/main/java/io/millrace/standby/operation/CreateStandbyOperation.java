@@ -47,6 +47,7 @@ public record CreateStandbyOperation(MetadataLog metadata) implements Operation<
             done = done.thenCompose(_ -> context.submit(command));
         }
         return done.thenApply(_ -> context.changed("cluster", "", "became the standby of " + link.primaryAddress()))
-                .thenApply(_ -> new Settings(link.included(), link.excluded(), link.keepMs()));
+                .thenApply(_ -> new Settings(
+                        link.included(), link.excluded(), link.ownGroups().orElse(List.of()), link.keepMs()));
     }
 }

@@ -141,9 +141,6 @@ final class ModelCluster {
         diverged.remove(topic);
         disk.groups.values().forEach(positions -> positions.keySet().removeIf(isGone));
         disk.pendingOffsets.values().removeIf(offset -> isGone.test(offset.partition()));
-        // A group ends with its last offset, and its name is then free for the readers of a standby.
-        disk.received.removeIf(
-                group -> disk.groups.getOrDefault(group, Map.of()).isEmpty());
         disk.transactions.replaceAll((_, each) -> new ModelDisk.Transaction(
                 each.partitions().stream().filter(isGone.negate()).toList(), each.outcome()));
         keepSaved(isGone.negate());
@@ -246,7 +243,7 @@ final class ModelCluster {
                     disk.groups
                             .computeIfAbsent(offset.group(), _ -> new HashMap<>())
                             .put(offset.partition(), offset.position());
-                    pair.checks.offsetCommitted(this, offset.partition());
+                    pair.checks.offsetCommitted(this, offset.group(), offset.partition());
                 });
         disk.transactions.put(transaction, new ModelDisk.Transaction(partitions, Optional.of(outcome)));
         return true;
@@ -331,18 +328,21 @@ final class ModelCluster {
 
     /** Returns false if the cluster refuses the commit of a consumer. */
     boolean commit(String group, TopicPartition partition, GroupProgress.Position position) {
-        boolean isAccepted = (pair.bug == PairBug.FORMER_PRIMARY_TAKES_OFFSETS
+        boolean isAccepted = ((pair.bug == PairBug.FORMER_PRIMARY_TAKES_OFFSETS
+                                && !mark(partition.topic()).isCopy())
+                        || (pair.bug == PairBug.STANDBY_TAKES_OFFSETS
+                                && mark(partition.topic()).isCopy())
                         || ReadOnly.group(image(), group, partition.topic()).isEmpty())
                 && move(group, partition, position);
         if (isAccepted) {
-            pair.checks.offsetCommitted(this, partition);
+            pair.checks.offsetCommitted(this, group, partition);
         }
         return isAccepted;
     }
 
-    /** Moves a group as the reset of a queue does, or a commit that has passed its check before the group was marked as copied. */
+    /** Moves a group as the reset of a queue does, or a commit below feature level 12. */
     boolean move(String group, TopicPartition partition, GroupProgress.Position position) {
-        boolean isAccepted = !ReadOnly.refusesOffsets(image(), partition.topic());
+        boolean isAccepted = !ReadOnly.refusesOffsets(image(), group, partition.topic());
         if (isAccepted) {
             disk.groups.computeIfAbsent(group, _ -> new HashMap<>()).put(partition, position);
         }
@@ -358,7 +358,6 @@ final class ModelCluster {
         boolean isAccepted = ReadOnly.groupDeletion(image(), group, topics).isEmpty();
         if (isAccepted) {
             disk.groups.remove(group);
-            disk.received.remove(group);
         }
         return isAccepted;
     }

@@ -5,11 +5,9 @@ import io.millrace.standby.machine.GroupProgress;
 import io.millrace.standby.machine.SavedCut;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
@@ -27,9 +25,6 @@ final class ModelDisk {
 
     /** The names of share groups begin with "queue". */
     final SortedMap<String, Map<TopicPartition, GroupProgress.Position>> groups = new TreeMap<>();
-
-    /** The groups that have come from the other cluster. Only the checks use it. */
-    final Set<String> received = new HashSet<>();
 
     final SortedMap<Long, Transaction> transactions = new TreeMap<>();
 
@@ -53,7 +48,6 @@ final class ModelDisk {
         logs.forEach((partition, log) -> copy.logs.put(partition, log.copy()));
         copy.origins.putAll(origins);
         groups.forEach((name, positions) -> copy.groups.put(name, new HashMap<>(positions)));
-        copy.received.addAll(received);
         copy.transactions.putAll(transactions);
         copy.pendingOffsets.putAll(pendingOffsets);
         copy.saved = saved;

@@ -1,7 +1,6 @@
 package io.millrace.standby.simulation;
 
 import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
 import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand;
@@ -104,7 +103,7 @@ final class ModelSteps {
                         () -> each.starts().forEach((partition, start) -> log(own, partition).start = start),
                         each.then());
             case Step.TakeCut each -> with(cut(at(each.side()), each.topicIds()), each.then());
-            case Step.ReadGroups each -> with(groups(other(), each.topics()), each.then());
+            case Step.ReadGroups each -> with(groups(at(each.side())), each.then());
             case Step.ReadSavedCut each -> with(own.disk.saved, each.then());
             case Step.SaveCut each -> after(() -> save(each.changes()), each.then());
             case Step.DeleteSavedCut each -> after(() -> own.disk.saved = SavedCut.NONE, each.then());
@@ -294,21 +293,15 @@ final class ModelSteps {
                 timesMs.keySet(), partition -> log(other(), partition).firstSince(timesMs.getOrDefault(partition, 0L)));
     }
 
-    /** The members of the model read all topics. */
-    private List<GroupProgress> groups(ModelCluster cluster, Set<String> topics) {
-        if (pair.bug == PairBug.NEW_GROUPS_WAIT_FOR_A_CUT) {
-            return List.of();
-        }
-        return Sets.union(cluster.disk.groups.keySet(), cluster.running).stream()
+    private List<GroupProgress> groups(ModelCluster cluster) {
+        return cluster.disk.groups.entrySet().stream()
+                .filter(_ -> pair.bug != PairBug.NEW_GROUPS_WAIT_FOR_A_CUT)
                 .map(group -> new GroupProgress(
-                        group,
-                        group.startsWith(QUEUE),
+                        group.getKey(),
+                        group.getKey().startsWith(QUEUE),
                         Map.copyOf(Maps.transformValues(
-                                cluster.disk.groups.getOrDefault(group, Map.of()),
+                                group.getValue(),
                                 position -> new GroupProgress.Position(position.offset(), "", List.of())))))
-                .filter(group -> cluster.running.contains(group.name())
-                        || group.positions().keySet().stream()
-                                .anyMatch(partition -> topics.contains(partition.topic())))
                 .toList();
     }
 
@@ -344,13 +337,8 @@ final class ModelSteps {
                                 ? new GroupProgress.Position(next.offset(), next.metadata(), old.finished())
                                 : keepingTried(name, partition, old, next)));
         writtenGroups.put(name, Map.copyOf(positions));
-        own.disk.received.add(name);
         if (positions.isEmpty()) {
             own.disk.groups.remove(name);
-        }
-        if (positions.keySet().stream()
-                .noneMatch(partition -> own.mark(partition.topic()).isCopy())) {
-            own.disk.received.remove(name);
         }
         return !hasMembers || edit.deleted().isEmpty();
     }

@@ -6,6 +6,7 @@ import java.util.Optional;
 enum PairBug {
     NONE(Optional.empty()),
     ROLES_HAVE_NO_EPOCH(Optional.of(PairInvariant.ONE_PRIMARY)),
+    STANDBY_TAKES_OFFSETS(Optional.of(PairInvariant.NO_GROUP_SKIPS)),
     FORMER_PRIMARY_TAKES_OFFSETS(Optional.of(PairInvariant.ONE_PRIMARY)),
     PRODUCERS_ARE_NOT_FENCED(Optional.of(PairInvariant.COMMIT_IS_KEPT)),
     RISK_IS_NOT_MEASURED_AFTER_OLDER_DISKS(Optional.of(PairInvariant.LOSS_WAS_SHOWN)),

@@ -101,13 +101,19 @@ final class PairChecks {
         }
     }
 
-    void offsetCommitted(ModelCluster cluster, TopicPartition partition) {
+    void offsetCommitted(ModelCluster cluster, String group, TopicPartition partition) {
         RoleEpoch epoch = cluster.role().epoch();
         boolean isReplaced = handedOver.containsKey(cluster)
                 || (epoch.number() > 0 && !epoch.primaryId().equals(cluster.id));
         PairInvariant.ONE_PRIMARY.require(
-                !isReplaced || cluster.mark(partition.topic()).role() != CopyMark.Role.HELD,
+                !isReplaced
+                        || isOwn(cluster, group)
+                        || cluster.mark(partition.topic()).role() != CopyMark.Role.HELD,
                 () -> cluster + " takes offsets of " + partition + ", but knows that it is no longer the primary");
+    }
+
+    private static boolean isOwn(ModelCluster cluster, String group) {
+        return cluster.link().filter(link -> link.isOwnGroup(group)).isPresent();
     }
 
     void consumed(String group, List<Entry> entries) {
@@ -303,17 +309,14 @@ final class PairChecks {
         Predicate<TopicPartition> isShared = partition -> isSameTopic(partition.topic())
                 && standby.mark(partition.topic()).isCopy()
                 && selection.test(partition.topic());
-        for (String group :
-                Sets.union(primary.disk.groups.keySet(), hasEpochs ? standby.disk.received : Set.<String>of())) {
+        for (String group : Sets.union(primary.disk.groups.keySet(), standby.disk.groups.keySet())) {
             List<Map<TopicPartition, Long>> offsets = pair.clusters().stream()
                     .map(cluster -> Maps.transformValues(
                             Maps.filterKeys(cluster.disk.groups.getOrDefault(group, Map.of()), isShared::test),
                             GroupProgress.Position::offset))
                     .toList();
-            boolean isOwn = !standby.disk.received.contains(group)
-                    && offsets.get(primary == pair.east ? 0 : 1).isEmpty();
             PairInvariant.SWITCH_LOSES_NOTHING.require(
-                    isOwn || !hasEpochs || offsets.getFirst().equals(offsets.getLast()),
+                    !hasEpochs || isOwn(standby, group) || offsets.getFirst().equals(offsets.getLast()),
                     () -> group + " has " + offsets);
         }
         handedOver.clear();

@@ -178,25 +178,6 @@ class PairRacesTest {
                 .offset();
     }
 
-    @ParameterizedTest
-    @CsvSource({"true", "false"})
-    void groupOfThePrimaryLosesTheOffsetOfATrialRunWhileTheStandbyLags(boolean hasCommitted) {
-        var _ = rounds();
-        var end = new GroupProgress.Position(1, "", List.of());
-        assertThat(west.commit("billing", ORDERS, end)).isTrue();
-        assertThat(east.write(ORDERS, ModelLog.NO_TRANSACTION)).isTrue();
-        west.director.finishRound();
-        east.running.add("billing");
-        if (hasCommitted) {
-            commit("billing", 0);
-        }
-        west.director.finishRound();
-
-        assertThat(west.log(ORDERS).end()).isEqualTo(1);
-        assertThat(offsetInWest("billing")).isZero();
-        assertThat(west.commit("billing", ORDERS, end)).isFalse();
-    }
-
     /** An offline partition of the primary prevents every cut, while the records of the others are copied. */
     @Test
     void newGroupIsStartedBeforeTheRoundAsksForACut() {

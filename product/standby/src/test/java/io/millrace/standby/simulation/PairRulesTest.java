@@ -33,6 +33,7 @@ class PairRulesTest {
                 Map.of(),
                 List.of(pattern),
                 List.of(pattern + ".not"),
+                Optional.of(List.of()),
                 keepMs,
                 false,
                 StandbyLink.Phase.FOLLOWING);

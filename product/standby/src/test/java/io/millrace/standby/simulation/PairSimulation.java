@@ -316,11 +316,16 @@ final class PairSimulation {
         pair.promote(standby, new PromoteStandbyCall.Request(true));
     }
 
-    /** Somebody runs a group of the primary in the standby for a while. */
+    /** Somebody runs a group in the standby for a while. Its commit must fail. An offset that has moved all the same must go back. */
     private void tryOut(ModelCluster cluster, String group, TopicPartition partition) {
+        if (hasEpochs) {
+            var _ = cluster.commit(
+                    group,
+                    partition,
+                    new GroupProgress.Position(cluster.log(partition).stable(), "", List.of()));
+        }
         if (!cluster.running.remove(group)
                 && hasEpochs
-                && cluster.disk.received.contains(group)
                 && cluster.link().orElseThrow().phase() == StandbyLink.Phase.FOLLOWING) {
             pair.trace(() -> group + " is tried out in " + cluster);
             var _ = cluster.move(

@@ -98,6 +98,10 @@ class PairTranscriptTest {
                 pair.create(
                         cluster,
                         words.stream().filter(word -> !word.startsWith("--")).toList(),
+                        words.stream()
+                                .filter(word -> word.startsWith("--exclude-group="))
+                                .findFirst()
+                                .map(word -> List.of(word.substring(word.indexOf('=') + 1))),
                         60_000,
                         words.contains("--rewind"));
             case "promote" ->

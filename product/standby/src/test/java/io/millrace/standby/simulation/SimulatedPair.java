@@ -13,6 +13,7 @@ import io.millrace.standby.machine.StatusReport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.Uuid;
@@ -86,6 +87,15 @@ final class SimulatedPair {
 
     /** Runs {@code standby create}, and throws the refusal of the command or of the broker. */
     void create(ModelCluster standby, List<String> included, long keepMs, boolean rewinds) {
+        create(standby, included, Optional.empty(), keepMs, rewinds);
+    }
+
+    void create(
+            ModelCluster standby,
+            List<String> included,
+            Optional<List<String>> ownGroups,
+            long keepMs,
+            boolean rewinds) {
         if (!reaches(standby)
                 || (standby.other().link().isPresent() && standby.link().isEmpty())) {
             throw new PolicyViolationException("The other cluster does not answer, or is the standby of this one.");
@@ -97,6 +107,7 @@ final class SimulatedPair {
                 Map.of(key, standby.name),
                 included,
                 List.of(),
+                ownGroups,
                 keepMs,
                 rewinds,
                 StandbyLink.Phase.FOLLOWING);

@@ -289,7 +289,7 @@ class StandbyAbsenceIT {
                     .assertSucceeded();
             assertThat(producer.send(new ProducerRecord<>("table", 0, 1L, "old", "value")))
                     .succeedsWithin(Region.LIMIT);
-            standby.follow(primary);
+            standby.follow(primary, "--exclude", "own");
             standby.awaitCut();
             assertThat(standby.millrace("export").out()).contains("987654321");
 
@@ -549,7 +549,7 @@ class StandbyAbsenceIT {
                     .all());
             assertThat(producer.send(new ProducerRecord<>("table", "deleted", "value")))
                     .succeedsWithin(Region.LIMIT);
-            standby.follow(primary);
+            standby.follow(primary, "--exclude", "own");
             standby.awaitCut();
             primary.millrace("config", "set", "cleanup.policy=compact", "--topic", "table")
                     .assertSucceeded();

@@ -8,8 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -21,7 +19,6 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -46,7 +43,7 @@ class StandbyCleanupIT {
             done(admin.createTopics(List.of(new NewTopic("table", Map.of(0, List.of(0))).configs(TABLE)))
                     .all());
             commit(producer, "key", "kept");
-            standby.follow(primary);
+            standby.follow(primary, "--exclude", "own", "--exclude-group", "billing");
             done(own.createTopics(List.of(new NewTopic("own", Map.of(0, List.of(0))).configs(TABLE)))
                     .all());
             standby.holdUpCuts(primary, "cleanup-primary", Map.of());
@@ -74,7 +71,6 @@ class StandbyCleanupIT {
         }
     }
 
-    /** Returns a member of the group billing that has its partitions. */
     @Test
     void queueWithAWorkerInTheStandbyGetsThePrimarysOffsets() {
         var partition = new TopicPartition("jobs", 0);
@@ -115,71 +111,7 @@ class StandbyCleanupIT {
         }
     }
 
-    @Test
-    void groupLosesTheOffsetOfATrialRunInTheStandbyOnlyIfItReadsACopiedTopicOnThePrimary() {
-        try (var primary = Region.single("trial-primary");
-                var standby = Region.single("trial-standby");
-                Admin admin = standby.clients().admin()) {
-            var trialRun = Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(2));
-            primary.write("orders", List.of("a", "b"));
-            primary.write("local", List.of("c"));
-            standby.follow(primary, "--exclude", "local");
-            standby.awaitCut();
-            done(admin.alterConsumerGroupOffsets("billing", trialRun).all());
-
-            try (var unrelated = member(primary, "local")) {
-                standby.awaitCut();
-                unrelated.commitSync(Map.of(new TopicPartition("local", 0), new OffsetAndMetadata(1)));
-                standby.awaitCut();
-                standby.awaitCut();
-
-                assertThat(done(admin.listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata()))
-                        .isEqualTo(trialRun);
-            }
-            try (var _ = member(primary, "orders")) {
-                standby.awaitCut();
-                standby.awaitCut();
-
-                assertThat(done(admin.listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata()))
-                        .isEmpty();
-                assertThat(admin.alterConsumerGroupOffsets("billing", trialRun).all())
-                        .failsWithin(Region.LIMIT)
-                        .withThrowableThat()
-                        .withCauseInstanceOf(PolicyViolationException.class);
-            }
-        }
-    }
-
-    @Test
-    void newCopyAcknowledgesNoRecordOfAProducerThatIsWaitingForIt() {
-        List<String> topics =
-                IntStream.range(0, 30).mapToObj(number -> "t" + number).toList();
-        try (var primary = Region.single("waiting-primary");
-                var standby = Region.single("waiting-standby", Map.of("auto.create.topics.enable", "false"));
-                Admin admin = primary.clients().admin();
-                var producer = standby.clients()
-                        .producer(Map.of(
-                                "enable.idempotence", "false", "retry.backoff.max.ms", 10, "max.block.ms", 180_000))) {
-            done(admin.createTopics(topics.stream()
-                            .map(name -> new NewTopic(name, 1, (short) 1))
-                            .toList())
-                    .all());
-            var sent = CompletableFuture.supplyAsync(() -> topics.stream()
-                    .sorted()
-                    .map(topic -> producer.send(new ProducerRecord<>(topic, "misdirected")))
-                    .toList());
-
-            standby.follow(primary);
-
-            assertThat(sent.join())
-                    .allSatisfy(result -> assertThat(result)
-                            .failsWithin(Region.LIMIT)
-                            .withThrowableThat()
-                            .withCauseInstanceOf(PolicyViolationException.class));
-            standby.awaitCut();
-        }
-    }
-
+    /** Returns a member of the group billing that has its partitions. */
     private static Consumer<String, String> member(Region region, String topic) {
         var member = region.clients().consumer(Map.of("group.id", "billing", "enable.auto.commit", "false"));
         member.subscribe(Set.of(topic));
@@ -271,7 +203,6 @@ class StandbyCleanupIT {
             standby.awaitCut();
             try (var member = member(standby, "orders")) {
                 member.seek(partition, 3);
-                member.commitSync();
                 done(admin.alterConsumerGroupOffsets("billing", Map.of(partition, new OffsetAndMetadata(1)))
                         .all());
                 standby.awaitCut();

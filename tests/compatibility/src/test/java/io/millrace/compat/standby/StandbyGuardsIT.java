@@ -258,7 +258,7 @@ class StandbyGuardsIT {
                 done(source.alterShareGroupOffsets(queue, Map.of(ORDERS, 0L)).all());
             }
             east.millrace("user", "groups", "ann", "--add", "shop").assertSucceeded();
-            west.follow(east);
+            west.follow(east, "--exclude-group", "own*");
             west.awaitCut();
 
             assertRefused(change(target, "ann", false));
@@ -510,7 +510,7 @@ class StandbyGuardsIT {
         try (var primary = Region.single("defaults-primary");
                 var standby = Region.single("defaults-standby", checksOften)) {
             writeOldRecord(primary, "orders");
-            standby.follow(primary);
+            standby.follow(primary, "--exclude", "own");
             standby.awaitCut();
 
             standby.millrace("config", "set", "log.retention.ms=3600000").assertSucceeded();

@@ -68,18 +68,7 @@ class StandbyTransactionsIT {
             assertThatThrownBy(second::commitTransaction).isInstanceOf(ProducerFencedException.class);
             east.awaitCut();
             later.commitTransaction();
-        }
-        try (var taken = begin(east, "taken", "orders");
-                var own = begin(east, "own", "orders");
-                Admin admin = west.clients().admin()) {
-            var ofPrimary = Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(1));
-            done(admin.alterConsumerGroupOffsets("taken", ofPrimary).all());
-            east.awaitCut();
-
-            assertThatThrownBy(taken::commitTransaction).isInstanceOf(ProducerFencedException.class);
-            own.commitTransaction();
-            awaitOffset(east, "taken", "orders", 1);
-            awaitOffset(east, "own", "orders", 2);
+            awaitOffset(east, "later", "local", 2);
         }
     }
 

@@ -37,7 +37,7 @@ final class ResolvedOffsetCommit {
         this.image = image;
         this.byId = byId;
         this.isRefused = topic -> isBroker
-                ? ReadOnly.refusesOffsets(image, topic)
+                ? ReadOnly.refusesOffsets(image, request.groupId(), topic)
                 : ReadOnly.group(image, request.groupId(), topic).isPresent();
         request.topics().forEach(this::resolve);
         request.setTopics(existingTopics);

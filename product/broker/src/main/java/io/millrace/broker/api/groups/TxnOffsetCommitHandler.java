@@ -176,7 +176,8 @@ public record TxnOffsetCommitHandler(
         /** A planned switch may have begun during the verification, and would not wait for these offsets. */
         @Override
         public void proceed(TransactionVerificationState terms) {
-            if (offsets.topics().stream().anyMatch(topic -> ReadOnly.refusesOffsets(metadata.image(), topic.name()))) {
+            if (offsets.topics().stream()
+                    .anyMatch(topic -> ReadOnly.refusesOffsets(metadata.image(), offsets.groupId(), topic.name()))) {
                 reject(Errors.POLICY_VIOLATION);
                 return;
             }

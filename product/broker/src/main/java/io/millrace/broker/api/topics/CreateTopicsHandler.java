@@ -58,10 +58,10 @@ public record CreateTopicsHandler(
 
     @Override
     public CompletionStage<CreateTopicsResponseData> handle(RequestContext context, CreateTopicsRequestData request) {
-        Plans plans = plans(metadata.image(), request);
+        Plans plans = plans(context, metadata.image(), request);
         return plans.anyRefused()
                 ? CommandResults.latestImage(metadata)
-                        .thenCompose(image -> execute(context, plans(image, request), request))
+                        .thenCompose(image -> execute(context, plans(context, image, request), request))
                 : execute(context, plans, request);
     }
 
@@ -77,7 +77,7 @@ public record CreateTopicsHandler(
         }
     }
 
-    private Plans plans(ClusterImage image, CreateTopicsRequestData request) {
+    private Plans plans(RequestContext context, ClusterImage image, CreateTopicsRequestData request) {
         TopicPlanner planner = new TopicPlanner(image, defaults, (name, configs) -> configError(image, name, configs));
         Map<String, Integer> occurrences = new HashMap<>();
         request.topics().forEach(topic -> occurrences.merge(topic.name(), 1, Integer::sum));
@@ -87,7 +87,9 @@ public record CreateTopicsHandler(
         for (CreatableTopic topic : request.topics()) {
             Integer count = occurrences.remove(topic.name());
             if (count != null) {
-                plans.put(topic.name(), plan(planner, topic, count, limitError));
+                plans.put(
+                        topic.name(),
+                        plan(planner, topic, count, limitError.or(() -> refusalOfStandby(context, image, topic))));
             }
         }
         return new Plans(plans, planner.image());
@@ -104,6 +106,13 @@ public record CreateTopicsHandler(
                         plans.image(),
                         request)));
         return Futures.collect(results).thenApply(CreateTopicsHandler::response);
+    }
+
+    /** Below feature level 12, the broker that creates a standby's copies may do that as a client. */
+    private static Optional<String> refusalOfStandby(RequestContext context, ClusterImage image, CreatableTopic topic) {
+        return ReadOnly.topicOfClient(image, topic.name())
+                .filter(_ ->
+                        StandbyMarks.storesRoles(image) && !context.access().isBroker());
     }
 
     /** A standby's new copy must not acknowledge the records of a producer that is already waiting for the topic. */
@@ -127,7 +136,7 @@ public record CreateTopicsHandler(
     }
 
     private static TopicPlan plan(
-            TopicPlanner planner, CreatableTopic topic, int occurrences, Optional<String> limitError) {
+            TopicPlanner planner, CreatableTopic topic, int occurrences, Optional<String> violation) {
         if (occurrences > 1) {
             return new Refused(Errors.INVALID_REQUEST, "Duplicate topic name.");
         }
@@ -135,7 +144,7 @@ public record CreateTopicsHandler(
             return new Refused(
                     Errors.INVALID_REQUEST, "Creation of internal topic " + topic.name() + " is prohibited.");
         }
-        return limitError
+        return violation
                 .<TopicPlan>map(message -> new Refused(Errors.POLICY_VIOLATION, message))
                 .orElseGet(() -> planner.create(
                         topic, Uuid.randomUuid(), ThreadLocalRandom.current().nextInt(ReplicaPlacement.RANDOM_BOUND)));

@@ -110,7 +110,15 @@ class MetadataHandlerTest {
     @Test
     void standbyCreatesTheTopicsOfItsLinkOnlyExplicitly() throws Exception {
         var link = Optional.of(new StandbyLink(
-                "primary", Map.of(), Map.of(), List.of(), List.of("local"), 1, false, StandbyLink.Phase.FOLLOWING));
+                "primary",
+                Map.of(),
+                Map.of(),
+                List.of(),
+                List.of("local"),
+                Optional.empty(),
+                1,
+                false,
+                StandbyLink.Phase.FOLLOWING));
         cluster.metadata
                 .submit(new ChangeStandby(Optional.empty(), link, List.of()))
                 .join();

@@ -1,0 +1,126 @@
+package io.millrace.compat.standby;
+
+import static io.millrace.compat.JavaClients.done;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.compat.JavaClients;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIf;
+
+/** A standby takes writes only under the names of topics and groups that its link leaves out. */
+@DisabledIf("io.millrace.compat.BrokerUnderTest#isApacheKafka")
+class StandbyNamesIT {
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+
+    @Test
+    void eachClusterKeepsTheOffsetsOfExcludedGroupsAndNoOtherGroupCommitsInTheStandby() {
+        try (var east = Region.single("names-east");
+                var west = Region.single("names-west");
+                Admin inEast = east.clients().admin();
+                Admin inWest = west.clients().admin()) {
+            east.write("orders", List.of("a", "b", "c"));
+            done(commit(inEast, "reports.daily", 1));
+            assertThat(west.follow(east, "--exclude-group", "reports.*").err())
+                    .contains("a promotion lacks their offsets: reports.daily.");
+            west.awaitCut();
+
+            assertRefused(commit(inWest, "unknown-on-the-primary", 3));
+            done(commit(inWest, "reports.daily", 3));
+            assertThat(west.millrace(
+                                    "standby",
+                                    "create",
+                                    "--from",
+                                    east.cluster().bootstrap(),
+                                    "--exclude-group",
+                                    "other")
+                            .assertFailed()
+                            .err())
+                    .contains("would lose their offsets: reports.daily.");
+            assertThat(west.follow(east).out()).contains("its own offsets for these groups: reports.*");
+
+            west.millrace("standby", "promote").assertSucceeded();
+            east.awaitCut();
+
+            assertThat(List.of(offset(inEast, "reports.daily"), offset(inWest, "reports.daily")))
+                    .containsExactly(1L, 3L);
+            done(commit(inEast, "reports.daily", 2));
+            assertRefused(commit(inEast, "billing", 2));
+        }
+    }
+
+    @Test
+    void createsOnlyTheTopicsThatTheLinkLeavesOut() {
+        try (var primary = Region.single("names-primary");
+                var standby = Region.single("names-standby")) {
+            primary.write("orders", List.of("a"));
+            standby.follow(primary, "--exclude", "local.*");
+            standby.awaitCut();
+
+            assertThat(standby.millrace("topic", "create", "later")
+                            .assertFailed()
+                            .err())
+                    .contains("create the topic later on " + primary.cluster().bootstrap(), "--exclude");
+            standby.millrace("queue", "create", "trial", "--topic", "orders").assertFailed();
+            standby.millrace("topic", "create", "local.events").assertSucceeded();
+
+            assertThat(standby.millrace("topic", "list").assertSucceeded().out())
+                    .contains("local.events")
+                    .doesNotContain("later", "dlq.trial");
+        }
+    }
+
+    @Test
+    void newCopyAcknowledgesNoRecordOfAProducerThatIsWaitingForIt() {
+        List<String> topics =
+                IntStream.range(0, 30).mapToObj(number -> "t" + number).toList();
+        try (var primary = Region.single("waiting-primary");
+                var standby = Region.single("waiting-standby", Map.of("auto.create.topics.enable", "false"));
+                Admin admin = primary.clients().admin();
+                var producer = standby.clients()
+                        .producer(Map.of(
+                                "enable.idempotence", "false", "retry.backoff.max.ms", 10, "max.block.ms", 180_000))) {
+            done(admin.createTopics(topics.stream()
+                            .map(name -> new NewTopic(name, 1, (short) 1))
+                            .toList())
+                    .all());
+            var sent = CompletableFuture.supplyAsync(() -> topics.stream()
+                    .sorted()
+                    .map(topic -> producer.send(new ProducerRecord<>(topic, "misdirected")))
+                    .toList());
+
+            standby.follow(primary);
+
+            assertThat(sent.join()).allSatisfy(StandbyNamesIT::assertRefused);
+            standby.awaitCut();
+        }
+    }
+
+    private static KafkaFuture<Void> commit(Admin admin, String group, long offset) {
+        return admin.alterConsumerGroupOffsets(group, Map.of(ORDERS, new OffsetAndMetadata(offset)))
+                .all();
+    }
+
+    private static long offset(Admin admin, String group) {
+        return JavaClients.at(done(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()), ORDERS)
+                .offset();
+    }
+
+    private static void assertRefused(Future<?> change) {
+        assertThat(change)
+                .failsWithin(Region.LIMIT)
+                .withThrowableThat()
+                .withCauseInstanceOf(PolicyViolationException.class);
+    }
+}

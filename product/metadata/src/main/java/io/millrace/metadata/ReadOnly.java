@@ -105,7 +105,13 @@ public final class ReadOnly {
                     .filter(_ -> StandbyMarks.storesRoles(image))
                     .map(_ -> "This standby stores its last cut in the group " + group + ". A promotion deletes it.");
         }
+        // Version 1.2 kept the groups that the primary had deleted. The operator removes them before the link gets its
+        // own groups.
+        boolean isFromLevel11 =
+                StandbyMarks.link(image).flatMap(StandbyLink::ownGroups).isEmpty()
+                        && linkOfFormerPrimary(image).isEmpty();
         return topics.stream()
+                .filter(_ -> !isFromLevel11)
                 .flatMap(topic -> group(image, group, topic).stream())
                 .findFirst();
     }

@@ -340,7 +340,7 @@ final class StandaloneServices implements AutoCloseable {
                 new DescribeGroupsHandler(groups),
                 new ListGroupsHandler(groups),
                 new DeleteGroupsHandler(metadata, groups),
-                new ShareGroupHeartbeatHandler(groups),
+                new ShareGroupHeartbeatHandler(groups, metadata::image),
                 new ShareGroupDescribeHandler(groups),
                 new ShareFetchHandler(shares, BYTES_MAX),
                 new ShareAcknowledgeHandler(shares),

@@ -74,7 +74,7 @@ public record ShareGroups(
                 new DescribeShareGroupOffsetsHandler(offsets),
                 new AlterShareGroupOffsetsHandler(offsets),
                 new DeleteShareGroupOffsetsHandler(offsets),
-                new ShareGroupHeartbeatHandler(groups),
+                new ShareGroupHeartbeatHandler(groups, requests.image()),
                 new ShareGroupDescribeHandler(groups),
                 new ShareFetchHandler(requests, fetchBytesMax),
                 new ShareAcknowledgeHandler(requests),

@@ -3,6 +3,7 @@ package io.millrace.api.standby;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.protocol.operation.OperationType;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /**
@@ -91,7 +92,7 @@ public record StandbyStatus(
                 NONE,
                 "",
                 "",
-                new Selection(List.of(), List.of(), List.of()),
+                new Selection(List.of(), List.of(), Optional.empty()),
                 UNKNOWN,
                 "",
                 List.of(),
@@ -109,11 +110,10 @@ public record StandbyStatus(
                 .toList();
     }
 
-    /** The patterns of {@code --topic}, {@code --exclude} and {@code --exclude-group}. */
-    public record Selection(List<String> included, List<String> excluded, List<String> excludedGroups) {
+    /** The patterns of {@code --topic}, {@code --exclude} and {@code --exclude-group}. See {@link StandbyLink}. */
+    public record Selection(List<String> included, List<String> excluded, Optional<List<String>> excludedGroups) {
         public static Selection of(StandbyLink link) {
-            return new Selection(
-                    link.included(), link.excluded(), link.ownGroups().orElse(List.of()));
+            return new Selection(link.included(), link.excluded(), link.ownGroups());
         }
     }
 

@@ -70,7 +70,11 @@ public record CopyGuard(MetadataLog metadata, Executor blocking, ChangeSubmitter
     }
 
     /** @param name see {@link CopiedEntries} */
-    private record Entry(String name, String text) {}
+    private record Entry(String name, String text, boolean isOfGroup) {
+        Entry(String name, String text) {
+            this(name, text, false);
+        }
+    }
 
     /** A former primary has yet to learn what the new one has of its entries, so all count until it copies. */
     private static Predicate<Entry> isCopied(ClusterImage image, StandbyLink link) {
@@ -81,13 +85,17 @@ public record CopyGuard(MetadataLog metadata, Executor blocking, ChangeSubmitter
             return _ -> true;
         }
         Set<Long> digests = Set.copyOf(progress.digests());
-        return entry -> digests.contains(CopiedEntries.digest(entry.name()));
+        // With all topics in the link, a group can only be the primary's. A setting from a trial run would change it
+        // after a promotion.
+        boolean hasAllGroups = link.hasAllTopics() && StandbyMarks.storesRoles(image);
+        return entry -> (hasAllGroups && entry.isOfGroup()) || digests.contains(CopiedEntries.digest(entry.name()));
     }
 
     private static String reason(StandbyLink link, Entry entry) {
         return "This cluster is a standby, and copies " + entry.text()
                 + " from its primary. Run the same command with --bootstrap " + link.primaryAddress()
                 + ". If the primary is lost, run 'millrace standby promote --force' here first."
+                + (entry.isOfGroup() ? " For a group of its own, add the name to --exclude-group of its link." : "")
                 + (CopiedEntries.givesAccess(entry.name())
                         ? " To block a user here at once, use 'millrace acl add --deny'."
                         : "");
@@ -99,6 +107,7 @@ public record CopyGuard(MetadataLog metadata, Executor blocking, ChangeSubmitter
             return configs.changes().stream()
                     .filter(change ->
                             link.included().isEmpty() || change.resource().type() == ConfigResource.Type.GROUP)
+                    .filter(change -> !link.isOfOwnGroup(change.resource()))
                     .flatMap(change -> settings(image, change));
         }
         return link.included().isEmpty() ? accessAndQuotas(image, link, command) : Stream.empty();
@@ -165,6 +174,9 @@ public record CopyGuard(MetadataLog metadata, Executor blocking, ChangeSubmitter
                 .filter(key -> !Objects.equals(change.set().get(key), present.get(key)))
                 .filter(key -> !CopiedEntries.isLocalKey(key) && !key.equals(BrokerClusterKeys.NAME))
                 .filter(key -> !CopiedEntries.isDeletingKey(key) || !StandbyMarks.hasOwnTopics(image))
-                .map(key -> new Entry(CopiedEntries.setting(resource, key), "the setting " + key));
+                .map(key -> new Entry(
+                        CopiedEntries.setting(resource, key),
+                        "the setting " + key,
+                        resource.type() == ConfigResource.Type.GROUP));
     }
 }

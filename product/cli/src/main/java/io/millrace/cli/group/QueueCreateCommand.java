@@ -265,7 +265,7 @@ final class QueueCreateCommand extends AdminCommand {
             return create(admin, name, QueueSetup.letterConfig(jobs));
         } catch (PolicyViolationException e) {
             throw CliException.failed(
-                    e.getMessage() + " For other settings, first run 'millrace topic create " + name
+                    e.getMessage() + " If a setting is the reason, first run 'millrace topic create " + name
                             + " --config KEY=VALUE'.",
                     e);
         }

@@ -123,8 +123,9 @@ final class StandbyCreateCommand extends StandbySubcommand {
                     keepMs,
                     rewinds,
                     StandbyLink.Phase.FOLLOWING);
-            OwnGroupsOption.requireKept(admin, status(admin).selection().excludedGroups(), link);
-            OwnGroupsOption.uncopied(primary, link).ifPresent(this::warn);
+            StandbyStatus before = status(admin);
+            new OwnNames(admin, own, before, link).requireGroupsKept(primary);
+            OwnNames.uncopiedGroups(primary, link).ifPresent(this::warn);
             if (rewinds) {
                 showRewind(admin, primary, own.clusterId(), link, omitted);
             }
@@ -136,11 +137,12 @@ final class StandbyCreateCommand extends StandbySubcommand {
             }
             Settings settings =
                     admin.call(CreateStandbyCall.TYPE, new CreateStandbyCall.Request(link, List.of(), omitted));
+            OwnNames.writableTopics(own, before, settings).ifPresent(this::warn);
             PairedClients.introduce(admin, own.clusterId(), primary, link).forEach(this::warn);
             PairedClients.passwords(link, settings.included().isEmpty(), described.users())
                     .forEach(this::warn);
             printResult(
-                    "This cluster is now the standby of " + link.primaryAddress() + ". " + describe(settings)
+                    "This cluster is now the standby of " + link.primaryAddress() + ". " + describe(settings, before)
                             + " 'millrace standby status' shows its progress.",
                     "primaryId",
                     link.primaryId(),
@@ -160,7 +162,8 @@ final class StandbyCreateCommand extends StandbySubcommand {
                 .ifPresent(former -> {
                     topics.included.addAll(omitted.contains(Setting.INCLUDED) ? former.included() : List.of());
                     topics.excluded.addAll(omitted.contains(Setting.EXCLUDED) ? former.excluded() : List.of());
-                    groups.given.addAll(groups.given.isEmpty() ? former.excludedGroups() : List.of());
+                    groups.given.addAll(
+                            groups.given.isEmpty() ? former.excludedGroups().orElse(List.of()) : List.of());
                 });
     }
 
@@ -178,12 +181,14 @@ final class StandbyCreateCommand extends StandbySubcommand {
         return omitted;
     }
 
-    private static String describe(Settings settings) {
+    private static String describe(Settings settings, StandbyStatus before) {
         return "It copies " + (settings.included().isEmpty() ? "all topics" : String.join(", ", settings.included()))
                 + (settings.excluded().isEmpty() ? "" : " but " + String.join(", ", settings.excluded()))
                 + ", and delays deletions by " + Amounts.duration(settings.keepMs()) + '.'
                 + ownGroups(settings.excludedGroups()).map(text -> ' ' + text).orElse("")
-                + (settings.included().isEmpty() && settings.excluded().isEmpty()
+                + (before.topics().isEmpty()
+                                || (settings.included().isEmpty()
+                                        && settings.excluded().isEmpty())
                         ? ""
                         : " Other copies that exist already go on, until you delete them here.");
     }

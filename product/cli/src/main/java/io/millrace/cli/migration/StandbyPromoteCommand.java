@@ -159,7 +159,7 @@ final class StandbyPromoteCommand extends StandbySubcommand {
         return Stream.of(
                         ofTopics,
                         groupsBehind(status).stream(),
-                        ownGroups(status.selection().excludedGroups()).stream())
+                        ownGroups(status.selection().excludedGroups().orElse(List.of())).stream())
                 .flatMap(texts -> texts)
                 .toList();
     }
@@ -214,7 +214,7 @@ final class StandbyPromoteCommand extends StandbySubcommand {
     private static String options(StandbyStatus.Selection selection) {
         return options("--topic", selection.included())
                 + options("--exclude", selection.excluded())
-                + options("--exclude-group", selection.excludedGroups());
+                + options("--exclude-group", selection.excludedGroups().orElse(List.of()));
     }
 
     private static String options(String name, List<String> patterns) {

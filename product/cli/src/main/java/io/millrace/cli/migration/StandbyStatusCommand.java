@@ -5,6 +5,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.client.ClusterAdmin;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -63,7 +64,7 @@ final class StandbyStatusCommand extends StandbySubcommand {
                 + (status.topics().isEmpty() ? "" : table.text())
                 + problems.map(problem -> Table.printable(problem) + '\n').collect(Collectors.joining())
                 + groupsBehind(status).map(text -> text + '\n').orElse("")
-                + ownGroups(status.selection().excludedGroups())
+                + ownGroups(status.selection().excludedGroups().orElse(List.of()))
                         .map(text -> text + '\n')
                         .orElse("")
                 + possibleLoss(status) + '\n';

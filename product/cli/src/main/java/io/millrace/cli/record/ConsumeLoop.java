@@ -32,6 +32,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.WakeupException;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Timer;
 import org.jspecify.annotations.Nullable;
@@ -470,10 +471,26 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         if (selection.inGroup() && !printed.isEmpty()) {
             Map<TopicPartition, OffsetAndMetadata> delivered = destination.delivered(printed);
             if (!delivered.isEmpty()) {
-                consumer.commitSync(delivered);
+                commit(delivered);
             }
         }
         printed.clear();
+    }
+
+    /** The response to a commit has only an error code, for which Kafka's consumer has no exception of its own. */
+    private void commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
+        try {
+            consumer.commitSync(offsets);
+        } catch (KafkaException e) {
+            if (!String.valueOf(e.getMessage()).contains(Errors.POLICY_VIOLATION.message())) {
+                throw e;
+            }
+            printed.clear(); // a second failure at the close would keep the member in its group
+            throw CliException.failed(
+                    "The broker refuses the group's offsets. A standby does that unless --exclude-group of its link names the group, so read"
+                            + " there without --group. Otherwise a limit is reached: see 'millrace doctor'.",
+                    e);
+        }
     }
 
     /** After {@code --timeout} without records, fails if neither a bootstrap broker nor a needed replica is reachable. Otherwise says that it waits. */

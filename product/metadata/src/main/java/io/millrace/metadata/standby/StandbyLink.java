@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.SaslConfigs;
 
 /**
@@ -20,7 +21,7 @@ import org.apache.kafka.common.config.SaslConfigs;
  *
  * @param primary the settings of a client for the primary, and {@code own} those for this cluster. A planned switch exchanges them
  * @param included patterns of topics; empty for the whole cluster
- * @param ownGroups patterns of the groups that are not copied, so that each cluster has its own offsets for them. Absent if the link is from
+ * @param ownGroups patterns of the groups that are not copied, so that each cluster has its own offsets and settings for them. Absent if the link is from
  *     before feature level 12. A standby then deletes no group, because it may have readers that the operator has yet to name
  * @param keepMs the delay before a loss of records on the primary is copied
  * @param rewinds whether records that the primary lacks may be truncated
@@ -81,6 +82,11 @@ public record StandbyLink(
         return group.equals(SAVED_CUT_GROUP)
                 || ownGroups.orElse(List.of()).stream()
                         .anyMatch(pattern -> Wildcards.matcher(pattern).test(group));
+    }
+
+    /** Whether these are the settings of a group that the link leaves out. */
+    public boolean isOfOwnGroup(ConfigResource settings) {
+        return settings.type() == ConfigResource.Type.GROUP && isOwnGroup(settings.name());
     }
 
     public boolean hasAllTopics() {

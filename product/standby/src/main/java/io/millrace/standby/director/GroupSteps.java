@@ -191,7 +191,9 @@ final class GroupSteps {
         for (GroupEdit edit : edits) {
             GroupProgress group = edit.set();
             boolean isDeleted = tryDelete(edit);
-            boolean isSet = new GroupCopy(admin(), clusters.changes, clusters.warnings).overwrite(positions(group));
+            var copy = new GroupCopy(admin(), clusters.changes, clusters.warnings);
+            boolean isSet = copy.overwrite(positions(group))
+                    || (deleteIfUnused(group.name()) && copy.overwrite(positions(group)));
             if (isSet) {
                 jobs.write(group);
             }
@@ -200,6 +202,28 @@ final class GroupSteps {
             }
         }
         return List.copyOf(refused);
+    }
+
+    /** A consumer that has committed nothing leaves an empty group, whose name the primary can give to a group of the other type. */
+    private boolean deleteIfUnused(String name) {
+        var offsets = new OffsetReader(admin());
+        if (hasAny(() -> offsets.committed(name)) || hasAny(() -> offsets.shareStates(name))) {
+            return false;
+        }
+        try {
+            AdminResponses.await(clusters.changes.deleteGroup(name));
+            return true;
+        } catch (GroupIdNotFoundException | GroupNotEmptyException absentOrUsed) {
+            return false;
+        }
+    }
+
+    private static boolean hasAny(Supplier<Map<TopicPartition, ?>> offsets) {
+        try {
+            return !offsets.get().isEmpty();
+        } catch (GroupIdNotFoundException ofOtherType) {
+            return false;
+        }
     }
 
     private boolean tryDelete(GroupEdit edit) {

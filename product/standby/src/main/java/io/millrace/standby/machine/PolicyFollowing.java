@@ -52,7 +52,7 @@ final class PolicyFollowing {
         }
         return new Step.ReadQueues(
                 primary.topics().keySet().stream().filter(at::selects).collect(Collectors.toSet()), configs -> {
-                    queues.accept(configs);
+                    queues.accept(ofLink(configs));
                     Map<ConfigResource, Map<String, String>> present = new HashMap<>();
                     configs.keySet()
                             .forEach(group -> present.put(group, at.image().configs(group)));
@@ -65,9 +65,17 @@ final class PolicyFollowing {
     }
 
     private Step found(ClusterPolicies theirs, ClusterPolicies present, Supplier<Step> then) {
-        ofPrimary = theirs;
-        own = present;
+        ofPrimary = ofLink(theirs);
+        own = ofLink(present);
         return then.get();
+    }
+
+    private ClusterPolicies ofLink(ClusterPolicies all) {
+        return new ClusterPolicies(all.acls(), all.quotas(), all.users(), ofLink(all.configs()), all.userGroups());
+    }
+
+    private Map<ConfigResource, Map<String, String>> ofLink(Map<ConfigResource, Map<String, String>> configs) {
+        return Map.copyOf(Maps.filterKeys(configs, resource -> !at.link.isOfOwnGroup(resource)));
     }
 
     /** Stores the names of the entries before they are copied, so that none can outlast its removal from the primary. */

@@ -23,6 +23,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ResourceLock(StartedCluster.UNDER_LOAD)
 class StandbyUpgradeIT {
     private static final String ORDERS = "billing.orders";
+    private static final Map<TopicPartition, OffsetAndMetadata> READ =
+            Map.of(new TopicPartition(ORDERS, 0), new OffsetAndMetadata(1));
     private static final int SLOW_BROKER = 2;
     private static final String DEMOTED = "Broker " + SLOW_BROKER + " is demoted";
 
@@ -57,6 +60,9 @@ class StandbyUpgradeIT {
             write(primary, 0, "purged");
             standby.run(old, "standby create --keep 0s " + primary.asSource());
             awaitCut(standby, old);
+            try (Admin admin = standby.clients().admin()) {
+                done(admin.alterConsumerGroupOffsets("reports", READ).all());
+            }
 
             // Broker 0 directs the standby. It changes the copies while it is older than other brokers, and while it is
             // newer.
@@ -73,6 +79,7 @@ class StandbyUpgradeIT {
             standby.raiseFeatureLevel();
             awaitCut(standby, NEW);
             assertOnlyTheStandbyChangesItsCopies(standby);
+            assertReaderKeepsItsOffset(standby, "standby create " + primary.asSource());
 
             int count = load.stopAndVerify();
             standby.run(NEW, "standby promote");
@@ -134,6 +141,16 @@ class StandbyUpgradeIT {
                 .untilAsserted(() -> assertThat(values(standby, ORDERS, 2)).containsExactly("in a new partition"));
         assertThat(refusal(standby, "config set --topic " + ORDERS + " retention.ms=1 -X client.id=millrace-standby"))
                 .contains("Change it on the primary");
+    }
+
+    private static void assertReaderKeepsItsOffset(UpgradedCluster standby, String create) throws Exception {
+        assertThat(refusal(standby, create)).contains("would lose their offsets: reports.");
+        standby.run(NEW, create + " --exclude-group reports");
+        awaitCut(standby, NEW);
+        try (Admin admin = standby.clients().admin()) {
+            assertThat(done(admin.listConsumerGroupOffsets("reports").partitionsToOffsetAndMetadata()))
+                    .isEqualTo(READ);
+        }
     }
 
     private static void assertLimitHolds(UpgradedCluster cluster) {

@@ -350,7 +350,7 @@ class StandbyGuardsIT {
         assertThat(standby.millrace("queue", "create", QUEUES.getFirst(), "--topic", "orders")
                         .assertFailed()
                         .err())
-                .contains("is not set up");
+                .contains("is a standby");
     }
 
     private static void assertGroupsCannotBeRemoved(Admin admin) {

@@ -9,8 +9,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaFuture;
@@ -75,9 +78,75 @@ class StandbyNamesIT {
             standby.millrace("queue", "create", "trial", "--topic", "orders").assertFailed();
             standby.millrace("topic", "create", "local.events").assertSucceeded();
 
+            assertThat(standby.follow(primary, "--exclude", "other").err())
+                    .contains("the link does not leave them out: local.events.");
             assertThat(standby.millrace("topic", "list").assertSucceeded().out())
                     .contains("local.events")
                     .doesNotContain("later", "dlq.trial");
+        }
+    }
+
+    @Test
+    void refusedReadersLeaveNothingThatKeepsAGroupOfTheOtherTypeFromItsOffsets() {
+        try (var primary = Region.single("types-primary");
+                var standby = Region.single("types-standby");
+                Admin source = primary.clients().admin();
+                Admin target = standby.clients().admin()) {
+            primary.write("orders", List.of("a", "b", "c"));
+            standby.follow(primary);
+            standby.awaitCut();
+            for (var reader : Map.of("--share", "billing", "--group", "workers").entrySet()) {
+                assertThat(standby.millrace(
+                                        "consume",
+                                        "orders",
+                                        reader.getKey(),
+                                        reader.getValue(),
+                                        "--from",
+                                        "beginning",
+                                        "--count",
+                                        "1")
+                                .assertFailed()
+                                .err())
+                        .contains("standby", "--exclude-group");
+            }
+
+            done(commit(source, "billing", 2));
+            done(source.alterShareGroupOffsets("workers", Map.of(ORDERS, 1L)).all());
+            standby.awaitCut();
+            standby.millrace("standby", "promote").assertSucceeded();
+
+            assertThat(offset(target, "billing")).isEqualTo(2);
+            assertThat(done(target.listShareGroupOffsets(Map.of("workers", new ListShareGroupOffsetsSpec()))
+                                    .partitionsToOffsetInfo("workers"))
+                            .values())
+                    .extracting(SharePartitionOffsetInfo::startOffset)
+                    .containsExactly(1L);
+        }
+    }
+
+    @Test
+    void eachClusterKeepsTheSettingsOfAnExcludedQueue() {
+        try (var primary = Region.single("settings-primary");
+                var standby = Region.single("settings-standby")) {
+            primary.write("orders", List.of("a"));
+            primary.millrace("queue", "create", "reports", "--topic", "orders", "--attempts", "7")
+                    .assertSucceeded();
+            standby.follow(primary, "--exclude", "dlq.reports", "--exclude-group", "reports");
+            standby.awaitCut();
+
+            standby.millrace("queue", "create", "reports", "--topic", "orders", "--attempts", "3")
+                    .assertSucceeded();
+            standby.millrace("standby", "promote").assertSucceeded();
+            primary.awaitCut();
+
+            assertThat(Stream.of(primary, standby)
+                            .map(region -> region.millrace(
+                                            "config", "get", "--group", "reports", "share.delivery.count.limit")
+                                    .assertSucceeded()
+                                    .out()))
+                    .satisfiesExactly(
+                            limit -> assertThat(limit).contains("7"),
+                            limit -> assertThat(limit).contains("3"));
         }
     }
 

@@ -64,7 +64,7 @@ abstract class StandbySubcommand extends ResultCommand {
                 : Optional.of(
                         "These groups do not get the primary's offsets, and would repeat or skip records after a promotion: "
                                 + Table.printable(String.join(", ", status.groupsBehind()))
-                                + ". Stop their members in this cluster, or give those another group.");
+                                + ". Stop their members in this cluster. If one has the name of a group of the other type, delete it here, or add it to --exclude-group.");
     }
 
     /** Returns a sentence, unless there are no patterns. */

@@ -45,7 +45,7 @@ final class StandbyChecks {
                 Diagnosis.Level.WARNING,
                 "Groups that do not get the primary's offsets",
                 status.groupsBehind().stream(),
-                "Stop their members in this cluster, or give those another group.");
+                "Stop their members in this cluster. If one has the name of a group of the other type, delete it here, or add it to --exclude-group.");
         status.refusals(new PromoteStandbyCall.Request(true))
                 .forEach(
                         refusal -> diagnosis.warning("A failover to this cluster would be refused.", refusal.reason()));

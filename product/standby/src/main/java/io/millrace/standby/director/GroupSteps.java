@@ -192,8 +192,8 @@ final class GroupSteps {
             GroupProgress group = edit.set();
             boolean isDeleted = tryDelete(edit);
             var copy = new GroupCopy(admin(), clusters.changes, clusters.warnings);
-            boolean isSet = copy.overwrite(positions(group))
-                    || (deleteIfUnused(group.name()) && copy.overwrite(positions(group)));
+            boolean isSet =
+                    copy.overwrite(positions(group)) || (deleteIfUnused(group) && copy.overwrite(positions(group)));
             if (isSet) {
                 jobs.write(group);
             }
@@ -204,11 +204,18 @@ final class GroupSteps {
         return List.copyOf(refused);
     }
 
-    /** A consumer that has committed nothing leaves an empty group, whose name the primary can give to a group of the other type. */
-    private boolean deleteIfUnused(String name) {
+    /**
+     * Consumers that commit nothing have a group here, whose name the primary can give to a queue. They lose that name, because the primary may
+     * be lost before they stop.
+     */
+    private boolean deleteIfUnused(GroupProgress wanted) {
+        String name = wanted.name();
         var offsets = new OffsetReader(admin());
         if (hasAny(() -> offsets.committed(name)) || hasAny(() -> offsets.shareStates(name))) {
             return false;
+        }
+        if (wanted.isShare()) {
+            removeMembers(List.of(name));
         }
         try {
             AdminResponses.await(clusters.changes.deleteGroup(name));

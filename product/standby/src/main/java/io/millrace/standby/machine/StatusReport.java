@@ -145,12 +145,13 @@ public final class StatusReport {
                             + Amounts.duration(SWITCH_LAG_MS_MAX) + '.'));
         }
         if (!found.groupsBehind.isEmpty()) {
-            refusals.add(new Refusal(
-                    false,
-                    true,
-                    "These groups do not get the primary's offsets, and would repeat or skip records after a promotion: "
-                            + names(found.groupsBehind.stream())
-                            + ". Stop their members in this cluster, or give those another group."));
+            refusals.add(
+                    new Refusal(
+                            false,
+                            true,
+                            "These groups do not get the primary's offsets, and would repeat or skip records after a promotion: "
+                                    + names(found.groupsBehind.stream())
+                                    + ". Stop their members in this cluster. If one has the name of a group of the other type, delete it here, or add it to --exclude-group."));
         }
         if (!found.purged.isEmpty()) {
             refusals.add(

@@ -4,6 +4,7 @@ import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.compat.JavaClients;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIf;
 
@@ -116,11 +118,32 @@ class StandbyNamesIT {
             standby.millrace("standby", "promote").assertSucceeded();
 
             assertThat(offset(target, "billing")).isEqualTo(2);
-            assertThat(done(target.listShareGroupOffsets(Map.of("workers", new ListShareGroupOffsetsSpec()))
-                                    .partitionsToOffsetInfo("workers"))
-                            .values())
-                    .extracting(SharePartitionOffsetInfo::startOffset)
-                    .containsExactly(1L);
+            assertThat(startOffsets(target, "workers")).containsExactly(1L);
+        }
+    }
+
+    @Test
+    void queueGetsItsOffsetsAlthoughAConsumerGroupOfItsNameHasAMemberInTheStandby() {
+        try (var primary = Region.single("member-primary");
+                var standby = Region.single("member-standby");
+                Admin source = primary.clients().admin();
+                Admin target = standby.clients().admin();
+                var member = standby.clients().consumer(Map.of("group.id", "workers", "enable.auto.commit", "false"))) {
+            primary.write("orders", List.of("a", "b", "c"));
+            standby.follow(primary);
+            standby.awaitCut();
+            member.subscribe(List.of("orders"));
+            Awaitility.await().atMost(Region.LIMIT).pollInSameThread().until(() -> {
+                member.poll(Duration.ofMillis(100));
+                return !member.assignment().isEmpty();
+            });
+
+            done(source.alterShareGroupOffsets("workers", Map.of(ORDERS, 2L)).all());
+            standby.awaitCut();
+            primary.kill();
+            standby.millrace("standby", "promote", "--force").assertSucceeded();
+
+            assertThat(startOffsets(target, "workers")).containsExactly(2L);
         }
     }
 
@@ -184,6 +207,15 @@ class StandbyNamesIT {
     private static long offset(Admin admin, String group) {
         return JavaClients.at(done(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()), ORDERS)
                 .offset();
+    }
+
+    private static List<Long> startOffsets(Admin admin, String queue) {
+        return done(admin.listShareGroupOffsets(Map.of(queue, new ListShareGroupOffsetsSpec()))
+                        .partitionsToOffsetInfo(queue))
+                .values()
+                .stream()
+                .map(SharePartitionOffsetInfo::startOffset)
+                .toList();
     }
 
     private static void assertRefused(Future<?> change) {

@@ -35,7 +35,8 @@ public record StandbyLink(
         Optional<List<String>> ownGroups,
         long keepMs,
         boolean rewinds,
-        Phase phase) {
+        Phase phase)
+        implements RecordJson.OmitsEmptyOptionals {
     /** The group in whose offsets a standby stores its last cut. */
     public static final String SAVED_CUT_GROUP = "__millrace_standby";
 

@@ -38,7 +38,7 @@ class StateFieldsTest {
                         "12 String (List<(int int)>)",
                         "13 String (String String)",
                         "19 () (String String Optional<String>)",
-                        "20 () (String Map<String String> Map<String String> List<String> List<String> long boolean"
+                        "20 () (String Map<String String> Map<String String> List<String> List<String> Optional<List<String>> long boolean"
                                 + " FOLLOWING|SWITCHING|STOPPED|FORCED|PROMOTED)",
                         "21 () (String long long List<Long> long)",
                         "22 String Long",
@@ -49,8 +49,7 @@ class StateFieldsTest {
                         "27 String (List<Long>)",
                         "28 String (List<String>)",
                         "29 String ((long String long) PRIMARY|YIELDING|DEPOSED|STANDBY|DETACHED Optional<(String Map<String String>"
-                                + " Map<String String> List<String> List<String> long boolean FOLLOWING|SWITCHING|STOPPED|FORCED|PROMOTED)>)",
-                        "30 String Boolean",
+                                + " Map<String String> List<String> List<String> Optional<List<String>> long boolean FOLLOWING|SWITCHING|STOPPED|FORCED|PROMOTED)>)",
                         "31 String Boolean",
                         "32 String (Optional<Long> Map<String (String long)> Optional<(List<Long> long)>)",
                         "33 TopicPartition (long long)",

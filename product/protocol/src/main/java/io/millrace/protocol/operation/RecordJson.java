@@ -56,6 +56,9 @@ public final class RecordJson {
             boolean.class,
             RecordJson::bool);
 
+    /** For a stored record that has got an optional component, and has to keep the bytes of an earlier release without it. */
+    public interface OmitsEmptyOptionals {}
+
     private record Shape(List<RecordComponent> components, Constructor<?> constructor) {}
 
     private record PartitionName(String topic, int partition) {}
@@ -105,7 +108,13 @@ public final class RecordJson {
 
     private static void write(JsonGenerator json, @Nullable Object value) throws IOException {
         switch (value) {
-            case Record record -> write(json, fields(record));
+            case Record record -> {
+                Map<String, Object> fields = fields(record);
+                if (record instanceof OmitsEmptyOptionals) {
+                    fields.values().removeIf(field -> field instanceof Optional<?> optional && optional.isEmpty());
+                }
+                write(json, fields);
+            }
             case TopicPartition id -> write(json, new PartitionName(id.topic(), id.partition()));
             case Optional<?> optional -> write(json, optional.orElse(null));
             case Enum<?> constant -> json.writeString(constant.name());

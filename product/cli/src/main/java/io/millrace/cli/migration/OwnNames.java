@@ -10,6 +10,7 @@ import io.millrace.cli.output.Table;
 import io.millrace.client.AdminResponses;
 import io.millrace.client.ClusterAdmin;
 import io.millrace.metadata.standby.StandbyLink;
+import io.millrace.system.Amounts;
 import io.millrace.system.Wildcards;
 import java.util.List;
 import java.util.Optional;
@@ -101,9 +102,6 @@ record OwnNames(ClusterAdmin standby, Primary own, StandbyStatus before, Standby
         List<String> names = all.filter(name -> !name.equals(StandbyLink.SAVED_CUT_GROUP))
                 .sorted()
                 .toList();
-        return names.isEmpty()
-                ? Optional.empty()
-                : Optional.of(Table.printable(String.join(", ", names.subList(0, Math.min(names.size(), NAMES_MAX))))
-                        + (names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : ""));
+        return names.isEmpty() ? Optional.empty() : Optional.of(Table.printable(Amounts.firstOf(names, NAMES_MAX)));
     }
 }

@@ -127,7 +127,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
             new OwnNames(admin, own, before, link).requireGroupsKept(primary);
             OwnNames.uncopiedGroups(primary, link).ifPresent(this::warn);
             if (rewinds) {
-                showRewind(admin, primary, own.clusterId(), link, omitted);
+                showRewind(admin, primary, own.clusterId(), link, omitted, before);
             }
             if (!isConfirmed(
                     confirmation,
@@ -227,8 +227,12 @@ final class StandbyCreateCommand extends StandbySubcommand {
 
     /** @param link with the patterns of the command, which replace those of a present link unless they are omitted */
     private void showRewind(
-            ClusterAdmin admin, ClusterAdmin primary, String ownId, StandbyLink link, List<Setting> omitted) {
-        StandbyStatus status = status(admin);
+            ClusterAdmin admin,
+            ClusterAdmin primary,
+            String ownId,
+            StandbyLink link,
+            List<Setting> omitted,
+            StandbyStatus status) {
         boolean hasLink = !status.state().equals(StandbyStatus.NONE);
         Predicate<String> selection = StandbyLink.selection(
                 hasLink && omitted.contains(Setting.INCLUDED)

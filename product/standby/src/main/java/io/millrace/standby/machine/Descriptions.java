@@ -52,7 +52,7 @@ public final class Descriptions {
 
     private static DescribePrimaryCall.Standing standing(PairRole role) {
         return new DescribePrimaryCall.Standing(
-                role.epoch(), role.kind(), role.peerLink().map(link -> StandbyStatus.Selection.of(link)));
+                role.epoch(), role.kind(), role.peerLink().map(StandbyStatus.Selection::of));
     }
 
     private static long settings(ClusterImage image) {

@@ -195,9 +195,7 @@ public final class StatusReport {
     }
 
     private static String names(Stream<String> all) {
-        List<String> names = all.sorted().toList();
-        return String.join(", ", names.subList(0, Math.min(names.size(), NAMES_MAX)))
-                + (names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "");
+        return Amounts.firstOf(all.sorted().toList(), NAMES_MAX);
     }
 
     private static List<StandbyStatus.Topic> topics(ClusterImage image, Findings found) {

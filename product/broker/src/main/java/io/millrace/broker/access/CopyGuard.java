@@ -69,10 +69,13 @@ public record CopyGuard(MetadataLog metadata, Executor blocking, ChangeSubmitter
                         .map(entry -> reason(link, entry)));
     }
 
-    /** @param name see {@link CopiedEntries} */
-    private record Entry(String name, String text, boolean isOfGroup) {
+    /**
+     * @param name see {@link CopiedEntries}
+     * @param group the group, if the entry is one of its settings
+     */
+    private record Entry(String name, String text, Optional<ConfigResource> group) {
         Entry(String name, String text) {
-            this(name, text, false);
+            this(name, text, Optional.empty());
         }
     }
 
@@ -85,17 +88,29 @@ public record CopyGuard(MetadataLog metadata, Executor blocking, ChangeSubmitter
             return _ -> true;
         }
         Set<Long> digests = Set.copyOf(progress.digests());
-        // With all topics in the link, a group can only be the primary's. A setting from a trial run would change it
-        // after a promotion.
-        boolean hasAllGroups = link.hasAllTopics() && StandbyMarks.storesRoles(image);
-        return entry -> (hasAllGroups && entry.isOfGroup()) || digests.contains(CopiedEntries.digest(entry.name()));
+        Predicate<String> wasCopied = name -> digests.contains(CopiedEntries.digest(name));
+        return entry -> wasCopied.test(entry.name())
+                || entry.group()
+                        .filter(group -> isOfPrimary(image, link, group, wasCopied))
+                        .isPresent();
+    }
+
+    /** With all topics in the link, a group can only be the primary's. Otherwise it is if it has a copied setting. The copy then removes all others. */
+    private static boolean isOfPrimary(
+            ClusterImage image, StandbyLink link, ConfigResource group, Predicate<String> wasCopied) {
+        return StandbyMarks.storesRoles(image)
+                && (link.hasAllTopics()
+                        || image.configs(group).keySet().stream()
+                                .anyMatch(key -> wasCopied.test(CopiedEntries.setting(group, key))));
     }
 
     private static String reason(StandbyLink link, Entry entry) {
         return "This cluster is a standby, and copies " + entry.text()
                 + " from its primary. Run the same command with --bootstrap " + link.primaryAddress()
                 + ". If the primary is lost, run 'millrace standby promote --force' here first."
-                + (entry.isOfGroup() ? " For a group of its own, add the name to --exclude-group of its link." : "")
+                + (entry.group().isPresent()
+                        ? " For a group of its own, add the name to --exclude-group of its link."
+                        : "")
                 + (CopiedEntries.givesAccess(entry.name())
                         ? " To block a user here at once, use 'millrace acl add --deny'."
                         : "");
@@ -177,6 +192,6 @@ public record CopyGuard(MetadataLog metadata, Executor blocking, ChangeSubmitter
                 .map(key -> new Entry(
                         CopiedEntries.setting(resource, key),
                         "the setting " + key,
-                        resource.type() == ConfigResource.Type.GROUP));
+                        Optional.of(resource).filter(_ -> resource.type() == ConfigResource.Type.GROUP)));
     }
 }

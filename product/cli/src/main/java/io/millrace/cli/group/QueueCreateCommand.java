@@ -3,6 +3,7 @@ package io.millrace.cli.group;
 import io.millrace.api.queues.DeadLetterReport;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.StandbyRefusals;
 import io.millrace.cli.command.TimeOption;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -125,6 +127,7 @@ final class QueueCreateCommand extends AdminCommand {
         Map<String, String> settings = settings(config(admin, resource));
         String letters = settings.getOrDefault(GroupConfigs.DEAD_LETTER_TOPIC, "");
         requireUsableName(admin, letters);
+        requireWritable(admin, letters);
         set(admin, resource, settings, true);
         List<String> created = new ArrayList<>();
         if (topic != null && create(admin, topic, Map.of())) {
@@ -256,6 +259,18 @@ final class QueueCreateCommand extends AdminCommand {
         }
         if (!Boolean.parseBoolean(present.get(QueueSetup.ENABLE).value())) {
             set(admin, resource, Map.of(QueueSetup.ENABLE, "true"), false);
+        }
+    }
+
+    private void requireWritable(Admin admin, String letters) {
+        Set<String> present = allTopicNames(admin);
+        if (topic != null && present.contains(topic)) {
+            StandbyRefusals.requireGroup(admin, group, topic);
+        }
+        if (present.contains(letters) && StandbyRefusals.isReadOnly(admin, letters)) {
+            throw CliException.failed(
+                    "This cluster is a standby, and " + letters
+                            + " is a read-only copy. Run the command on the primary, or choose another topic with --dead-letters.");
         }
     }
 

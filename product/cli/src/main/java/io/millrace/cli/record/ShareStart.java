@@ -2,6 +2,7 @@ package io.millrace.cli.record;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.StandbyRefusals;
 import io.millrace.client.ResourceReader;
 import io.millrace.insight.lag.StartPoint;
 import java.time.Duration;
@@ -25,10 +26,11 @@ final class ShareStart {
 
     /**
      * @param isExplicit whether the user has chosen the start. Otherwise a group keeps the start that it has
-     * @throws CliException if a topic does not exist
+     * @throws CliException if a topic does not exist, or a standby refuses the group
      */
     static void configure(Admin admin, List<String> topics, String group, StartPoint from, boolean isExplicit) {
         topics.forEach(topic -> AdminCommand.describeTopic(admin, topic));
+        topics.forEach(topic -> StandbyRefusals.requireGroup(admin, group, topic));
         String value = value(from, System.currentTimeMillis());
         try {
             configure(admin, group, value, isExplicit);

@@ -40,7 +40,7 @@ public final class ClusterWatch implements AutoCloseable {
 
     private static Optional<String> standbyRefusal(ClusterAdmin admin, String configTopic) {
         try {
-            return admin.find(DescribeReadOnlyCall.TYPE, new DescribeReadOnlyCall.Request(configTopic))
+            return admin.find(DescribeReadOnlyCall.TYPE, new DescribeReadOnlyCall.Request(configTopic, ""))
                     .filter(DescribeReadOnlyCall.Result::isReadOnly)
                     .map(_ -> "This cluster is a standby, and has the primary's topic " + configTopic
                             + ", so the connectors would run in both clusters. Start the worker in the primary, or after a promotion."

@@ -31,6 +31,10 @@ public record ClusterPolicies(
     public static final ClusterPolicies NONE =
             new ClusterPolicies(Set.of(), Map.of(), Map.of(), Map.of(), UserGroups.EMPTY);
 
+    public ClusterPolicies withConfigs(Map<ConfigResource, Map<String, String>> others) {
+        return new ClusterPolicies(acls, quotas, users, others, userGroups);
+    }
+
     /** Names each ACL, quota, key of a configuration, membership and inactive group. See {@link CopiedEntries}. */
     public Stream<String> entryNames() {
         List<String> names = new ArrayList<>();

@@ -192,8 +192,7 @@ final class GroupSteps {
             GroupProgress group = edit.set();
             boolean isDeleted = tryDelete(edit);
             var copy = new GroupCopy(admin(), clusters.changes, clusters.warnings);
-            boolean isSet =
-                    copy.overwrite(positions(group)) || (deleteIfUnused(group) && copy.overwrite(positions(group)));
+            boolean isSet = copy.overwrite(positions(group)) || (freeName(group) && copy.overwrite(positions(group)));
             if (isSet) {
                 jobs.write(group);
             }
@@ -208,21 +207,32 @@ final class GroupSteps {
      * Consumers that commit nothing have a group here, whose name the primary can give to a queue. They lose that name, because the primary may
      * be lost before they stop.
      */
-    private boolean deleteIfUnused(GroupProgress wanted) {
-        String name = wanted.name();
-        var offsets = new OffsetReader(admin());
-        if (hasAny(() -> offsets.committed(name)) || hasAny(() -> offsets.shareStates(name))) {
+    private boolean freeName(GroupProgress wanted) {
+        if (hasOffsets(wanted.name())) {
             return false;
         }
         if (wanted.isShare()) {
-            removeMembers(List.of(name));
+            removeMembers(List.of(wanted.name()));
         }
+        return deleteIfEmpty(wanted.name());
+    }
+
+    void deleteUnused(List<String> groups) {
+        groups.stream().filter(name -> !hasOffsets(name)).forEach(this::deleteIfEmpty);
+    }
+
+    private boolean deleteIfEmpty(String group) {
         try {
-            AdminResponses.await(clusters.changes.deleteGroup(name));
+            AdminResponses.await(clusters.changes.deleteGroup(group));
             return true;
         } catch (GroupIdNotFoundException | GroupNotEmptyException absentOrUsed) {
             return false;
         }
+    }
+
+    private boolean hasOffsets(String group) {
+        var offsets = new OffsetReader(admin());
+        return hasAny(() -> offsets.committed(group)) || hasAny(() -> offsets.shareStates(group));
     }
 
     private static boolean hasAny(Supplier<Map<TopicPartition, ?>> offsets) {

@@ -63,6 +63,7 @@ final class StepExecutor {
             case Step.DeleteSavedCut each -> after(groups::deleteSavedCut, each.then());
             case Step.EditGroups each -> with(groups.edit(each.edits()), each.then());
             case Step.RemoveMembers each -> after(() -> groups.removeMembers(each.groups()), each.then());
+            case Step.DeleteUnusedGroups each -> after(() -> groups.deleteUnused(each.groups()), each.then());
             case Step.RenewGroups each -> after(() -> groups.renew(each.groups()), each.then());
             case Step.ReadTopics each -> with(topics.read(each.names()), each.then());
             case Step.ReadDefaults each -> with(topics.defaults(each.side()), each.then());

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -171,20 +172,25 @@ final class GroupFollowing {
     }
 
     /**
-     * A member here has a position of its own, which it could not commit. It joins again, and then starts at the primary's offset. This takes no
-     * cut, because an offline partition would then hold up a promotion to which the primary has handed over.
+     * Ends what the readers of this cluster have left in the groups of the link. A member has a position that it could not commit, so it joins
+     * again, and then starts at the primary's offset. An empty group would keep a group of the other type from its name.
+     *
+     * <p>This takes no cut, because an offline partition would then hold up a promotion to which the primary has handed over.
      */
-    static Step restartMembers(Situation at, Supplier<Step> then) {
-        return new Step.ReadGroups(
-                Step.Side.OWN,
-                groups -> new Step.RemoveMembers(
-                        ofLink(at, groups).stream()
-                                .filter(group -> group.positions().keySet().stream()
-                                        .anyMatch(partition -> StandbyMarks.of(at.image(), partition.topic())
-                                                .isCopy()))
-                                .map(GroupProgress::name)
-                                .toList(),
-                        then));
+    static Step resetReaders(Situation at, Supplier<Step> then) {
+        return new Step.ReadGroups(Step.Side.OWN, all -> {
+            List<GroupProgress> groups = ofLink(at, all);
+            Predicate<TopicPartition> isCopy =
+                    partition -> StandbyMarks.of(at.image(), partition.topic()).isCopy();
+            return new Step.RemoveMembers(
+                    names(groups, group -> group.positions().keySet().stream().anyMatch(isCopy)),
+                    () -> new Step.DeleteUnusedGroups(
+                            names(groups, group -> group.positions().isEmpty()), then));
+        });
+    }
+
+    private static List<String> names(List<GroupProgress> groups, Predicate<GroupProgress> isChosen) {
+        return groups.stream().filter(isChosen).map(GroupProgress::name).toList();
     }
 
     static Step renew(Situation at, Supplier<Step> then) {

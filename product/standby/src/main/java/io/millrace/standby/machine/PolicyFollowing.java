@@ -5,7 +5,6 @@ import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.api.standby.DescribePrimaryCall.Primary;
 import io.millrace.metadata.ElectionSettings;
 import io.millrace.metadata.StandbyMarks;
-import io.millrace.metadata.access.UserGroups;
 import io.millrace.metadata.standby.CopiedEntries;
 import io.millrace.metadata.standby.CopyProgress;
 import io.millrace.migration.cluster.ClusterPolicies;
@@ -61,7 +60,7 @@ final class PolicyFollowing {
     }
 
     private static ClusterPolicies only(Map<ConfigResource, Map<String, String>> configs) {
-        return new ClusterPolicies(Set.of(), Map.of(), Map.of(), configs, UserGroups.EMPTY);
+        return ClusterPolicies.NONE.withConfigs(configs);
     }
 
     private Step found(ClusterPolicies theirs, ClusterPolicies present, Supplier<Step> then) {
@@ -71,7 +70,7 @@ final class PolicyFollowing {
     }
 
     private ClusterPolicies ofLink(ClusterPolicies all) {
-        return new ClusterPolicies(all.acls(), all.quotas(), all.users(), ofLink(all.configs()), all.userGroups());
+        return all.withConfigs(ofLink(all.configs()));
     }
 
     private Map<ConfigResource, Map<String, String>> ofLink(Map<ConfigResource, Map<String, String>> configs) {
@@ -123,7 +122,7 @@ final class PolicyFollowing {
         Set<Long> known = Set.copyOf(at.progress().digests());
         Predicate<String> wasCopied = name -> known.contains(CopiedEntries.digest(name));
         ClusterPolicies wanted = withOwnRetention();
-        ClusterPolicies replaced = own.only(wasCopied);
+        ClusterPolicies replaced = withGroupsOfPrimary(own.only(wasCopied));
         if (!isWholeCluster()) {
             return wanted.equals(replaced) ? then.get() : new Step.CopyPolicies(wanted, replaced, then);
         }
@@ -141,6 +140,17 @@ final class PolicyFollowing {
                 }));
     }
 
+    /** The settings of a queue belong together, so a group that has some on the primary keeps none from this cluster. */
+    private ClusterPolicies withGroupsOfPrimary(ClusterPolicies copied) {
+        Map<ConfigResource, Map<String, String>> configs = new HashMap<>(copied.configs());
+        configs.putAll(Maps.filterKeys(
+                own.configs(),
+                resource -> resource.type() == ConfigResource.Type.GROUP
+                        && at.link.ownGroups().isPresent()
+                        && !ofPrimary.configs().getOrDefault(resource, Map.of()).isEmpty()));
+        return copied.withConfigs(configs);
+    }
+
     /** Topics that are no copies keep the defaults that decide when their records are deleted. The copies get the primary's values one by one. */
     private ClusterPolicies withOwnRetention() {
         if (!isWholeCluster() || !StandbyMarks.hasOwnTopics(at.image())) {
@@ -153,8 +163,7 @@ final class PolicyFollowing {
                 Maps.filterKeys(at.image().configs(ElectionSettings.ALL_BROKERS), CopiedEntries::isDeletingKey));
         Map<ConfigResource, Map<String, String>> configs = new HashMap<>(ofPrimary.configs());
         configs.put(ElectionSettings.ALL_BROKERS, defaults);
-        return new ClusterPolicies(
-                ofPrimary.acls(), ofPrimary.quotas(), ofPrimary.users(), configs, ofPrimary.userGroups());
+        return ofPrimary.withConfigs(configs);
     }
 
     private List<Long> digests(Primary primary) {

@@ -86,7 +86,7 @@ final class Promotion {
                     mark,
                     new CopyMark(CopyMark.Role.WRITABLE, mark.sourceId(), mark.sourceEpoch(), rewind)));
         }
-        return GroupFollowing.restartMembers(
+        return GroupFollowing.resetReaders(
                 at, () -> at.become(Optional.of(at.link.in(StandbyLink.Phase.PROMOTED)), marks, promotedRole(at)));
     }
 

@@ -129,6 +129,9 @@ public sealed interface Step {
 
     record RemoveMembers(List<String> groups, Supplier<Step> then) implements Step {}
 
+    /** Deletes those of these groups that have neither offsets nor members. */
+    record DeleteUnusedGroups(List<String> groups, Supplier<Step> then) implements Step {}
+
     /** Keeps the offsets of groups from expiring. */
     record RenewGroups(List<GroupProgress> groups, Supplier<Step> then) implements Step {}
 

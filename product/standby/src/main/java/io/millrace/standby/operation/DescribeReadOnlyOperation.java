@@ -6,7 +6,9 @@ import io.millrace.api.standby.DescribeReadOnlyCall.Result;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.ReadOnly;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.protocol.operation.OperationType;
 import java.util.List;
@@ -37,7 +39,10 @@ public record DescribeReadOnlyOperation(MetadataLog metadata) implements Operati
 
     @Override
     public CompletableFuture<Result> run(OperationContext context, Request request) {
-        return CompletableFuture.completedFuture(
-                new Result(StandbyMarks.of(metadata.image(), request.topic()).isReadOnly()));
+        ClusterImage image = metadata.image();
+        return CompletableFuture.completedFuture(new Result(
+                StandbyMarks.of(image, request.topic()).isReadOnly(),
+                ReadOnly.group(image, request.group(), request.topic())
+                        .filter(_ -> !request.group().isEmpty())));
     }
 }

@@ -362,6 +362,12 @@ final class ModelCluster {
         return isAccepted;
     }
 
+    void deleteIfUnused(String group) {
+        if (!running.contains(group)) {
+            disk.groups.remove(group, Map.of());
+        }
+    }
+
     void crash() {
         isUp = false;
         running.clear();

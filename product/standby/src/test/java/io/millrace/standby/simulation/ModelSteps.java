@@ -118,6 +118,7 @@ final class ModelSteps {
                 after(
                         () -> own.running.removeIf(group -> each.groups().contains(group) && !group.startsWith(QUEUE)),
                         each.then());
+            case Step.DeleteUnusedGroups each -> after(() -> each.groups().forEach(own::deleteIfUnused), each.then());
             case Step.RenewGroups each -> each.then();
             case Step.ReadTopics each -> with(definitions(other().image(), each.names()), each.then());
             case Step.ReadDefaults each -> with(new BrokerDefaults(List.of(DEFAULTS)), each.then());

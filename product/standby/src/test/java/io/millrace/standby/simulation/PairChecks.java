@@ -58,6 +58,9 @@ final class PairChecks {
 
     private boolean hasOlderPrimary;
 
+    /** The records that a primary has lost by starting from older disks. */
+    private final Map<ModelCluster, Set<Entry>> lostWithDisks = new HashMap<>();
+
     private record Written(TopicPartition partition, String origin, Entry entry) {}
 
     /** @param mustStay the records that the status has promised to keep */
@@ -176,6 +179,9 @@ final class PairChecks {
                 && StandbyMarks.link(lost.image).equals(cluster.link());
         if (hasSameRole && cluster.link().isEmpty() && pair.hasLostHistory(cluster.other())) {
             hasOlderPrimary = true;
+            Set<Entry> gone = lostWithDisks.computeIfAbsent(cluster, _ -> new HashSet<>());
+            lost.logs.values().forEach(log -> gone.addAll(log.entries));
+            cluster.disk.logs.values().forEach(log -> log.entries.forEach(gone::remove));
             cluster.other().director.recordsArrived();
         } else {
             hasMixedHistories |= !hasSameRole
@@ -379,7 +385,12 @@ final class PairChecks {
                             && isChecked(written.partition(), written.origin())
                             && !visible.contains(written.entry()))
                     .findFirst();
-            if (missing.isPresent() && (allowsPartial || isPartialInOlderPrimary(cluster.other(), missing.get()))) {
+            if (missing.isPresent()
+                    && (allowsPartial
+                            || lostWithDisks
+                                    .getOrDefault(cluster, Set.of())
+                                    .contains(missing.get().entry())
+                            || isPartialInOlderPrimary(cluster.other(), missing.get()))) {
                 excused.add(transaction);
             }
             PairInvariant.TRANSACTIONS_ARE_WHOLE.require(

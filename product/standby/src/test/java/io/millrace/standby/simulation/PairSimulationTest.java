@@ -36,7 +36,8 @@ class PairSimulationTest {
                 347_413, // an offset from a trial run in the standby is moved back to the cut
                 349_262, // a primary from older disks commits a transaction whose last record it has lost
                 350_200, // a standby from older disks has a writable topic from which the primary was promoted
-                351_305 // the primary deletes a topic that the standby could not rewind
+                351_305, // the primary deletes a topic that the standby could not rewind
+                802_841 // a primary from older disks commits a transaction in part, and is then promoted itself
             })
     void invariantsHoldForSeedsThatOnceFailed(long seed) {
         assertThatCode(new PairSimulation(seed, PairBug.NONE, null)::run).doesNotThrowAnyException();

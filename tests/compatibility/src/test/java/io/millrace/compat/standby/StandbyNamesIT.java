@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
@@ -19,6 +22,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -148,6 +152,57 @@ class StandbyNamesIT {
     }
 
     @Test
+    void promotionFreesTheNameOfAGroupThatHasOnlyReadInTheStandby() {
+        try (var primary = Region.single("unused-primary");
+                var standby = Region.single("unused-standby");
+                Admin target = standby.clients().admin()) {
+            primary.write("orders", List.of("a"));
+            standby.follow(primary);
+            standby.awaitCut();
+            standby.millrace("consume", "orders", "--group", "workers", "--from", "beginning", "--count", "1")
+                    .assertFailed();
+            assertThat(done(target.listGroups().all()))
+                    .extracting(GroupListing::groupId)
+                    .contains("workers");
+
+            standby.millrace("standby", "promote").assertSucceeded();
+
+            assertThat(standby.millrace(
+                                    "consume", "orders", "--share", "workers", "--from", "beginning", "--count", "1")
+                            .assertSucceeded()
+                            .out())
+                    .isEqualTo("a\n");
+        }
+    }
+
+    @Test
+    void queueOfALinkWithSomeTopicsHasOnlyThePrimarysSettings() {
+        try (var primary = Region.single("mixed-primary");
+                var standby = Region.single("mixed-standby")) {
+            primary.write("orders", List.of("a"));
+            standby.follow(primary, "--topic", "orders");
+            standby.awaitCut();
+            standby.millrace("queue", "create", "workers", "--topic", "orders").assertFailed();
+            standby.millrace("consume", "orders", "--share", "workers").assertFailed();
+            assertThat(standby.millrace("topic", "list").out()).doesNotContain("dlq.workers");
+            assertThat(settings(standby, "workers")).isEmpty();
+
+            standby.millrace("config", "set", "--group", "workers", "share.delivery.order=key")
+                    .assertSucceeded();
+            primary.millrace("queue", "create", "workers", "--topic", "orders").assertSucceeded();
+
+            Awaitility.await()
+                    .atMost(Region.LIMIT)
+                    .untilAsserted(
+                            () -> assertThat(settings(standby, "workers")).isEqualTo(settings(primary, "workers")));
+            assertThat(standby.millrace("config", "set", "--group", "workers", "share.delivery.order=key")
+                            .assertFailed()
+                            .err())
+                    .contains("is a standby");
+        }
+    }
+
+    @Test
     void eachClusterKeepsTheSettingsOfAnExcludedQueue() {
         try (var primary = Region.single("settings-primary");
                 var standby = Region.single("settings-standby")) {
@@ -207,6 +262,15 @@ class StandbyNamesIT {
     private static long offset(Admin admin, String group) {
         return JavaClients.at(done(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()), ORDERS)
                 .offset();
+    }
+
+    private static Map<String, String> settings(Region region, String group) {
+        var resource = new ConfigResource(ConfigResource.Type.GROUP, group);
+        try (Admin admin = region.clients().admin()) {
+            return JavaClients.at(done(admin.describeConfigs(List.of(resource)).all()), resource).entries().stream()
+                    .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_GROUP_CONFIG)
+                    .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
+        }
     }
 
     private static List<Long> startOffsets(Admin admin, String queue) {

@@ -252,7 +252,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
             surplus.forEach((topic, records) ->
                     err().println("Records that only this cluster has in " + topic + ": " + records));
             err().println(
-                            "The brokers keep them as unknown logs. 'millrace topic unknown' names them, and 'millrace topic adopt TOPIC' makes topics of them.");
+                            "The brokers keep them as unknown logs. 'millrace topic unknown' names them, and 'millrace topic adopt ID --as NAME' makes a topic of each.");
             err().flush();
         }
     }

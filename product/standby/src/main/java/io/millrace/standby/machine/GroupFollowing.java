@@ -3,7 +3,6 @@ package io.millrace.standby.machine;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.millrace.api.standby.DescribePrimaryCall.Primary;
-import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.standby.CopyMark;
 import java.util.ArrayList;
@@ -14,6 +13,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
@@ -39,6 +39,10 @@ final class GroupFollowing {
         return groups.stream()
                 .filter(group -> !at.link.isOwnGroup(group.name()))
                 .toList();
+    }
+
+    private static List<String> ofLink(Situation at, Stream<String> names) {
+        return names.filter(name -> !at.link.isOwnGroup(name)).distinct().toList();
     }
 
     /**
@@ -178,19 +182,23 @@ final class GroupFollowing {
      * <p>This takes no cut, because an offline partition would then hold up a promotion to which the primary has handed over.
      */
     static Step resetReaders(Situation at, Supplier<Step> then) {
-        return new Step.ReadGroups(Step.Side.OWN, all -> {
-            List<GroupProgress> groups = ofLink(at, all);
-            Predicate<TopicPartition> isCopy =
-                    partition -> StandbyMarks.of(at.image(), partition.topic()).isCopy();
-            return new Step.RemoveMembers(
-                    names(groups, group -> group.positions().keySet().stream().anyMatch(isCopy)),
-                    () -> new Step.DeleteUnusedGroups(
-                            names(groups, group -> group.positions().isEmpty()), then));
-        });
+        Set<String> copies = CopyQueries.marked(at.image(), CopyMark::isCopy).stream()
+                .map(TopicImage::name)
+                .collect(Collectors.toSet());
+        return new Step.ReadGroups(
+                Step.Side.OWN,
+                groups -> new Step.FindMembers(copies, withMembers -> {
+                    // A group shows no assignment during a rebalance, so its offsets count too.
+                    Stream<String> readers = Stream.concat(
+                            withMembers.stream(), names(groups, group -> group.hasOffsetIn(copies::contains)));
+                    List<String> unused =
+                            ofLink(at, names(groups, group -> group.positions().isEmpty()));
+                    return new Step.RemoveMembers(ofLink(at, readers), () -> new Step.DeleteUnusedGroups(unused, then));
+                }));
     }
 
-    private static List<String> names(List<GroupProgress> groups, Predicate<GroupProgress> isChosen) {
-        return groups.stream().filter(isChosen).map(GroupProgress::name).toList();
+    private static Stream<String> names(List<GroupProgress> groups, Predicate<GroupProgress> isChosen) {
+        return groups.stream().filter(isChosen).map(GroupProgress::name);
     }
 
     static Step renew(Situation at, Supplier<Step> then) {

@@ -29,6 +29,10 @@ public record GroupProgress(String name, boolean isShare, Map<TopicPartition, Po
         }
     }
 
+    boolean hasOffsetIn(Predicate<String> isTopic) {
+        return positions.keySet().stream().map(TopicPartition::topic).anyMatch(isTopic);
+    }
+
     GroupProgress only(Predicate<TopicPartition> isKept) {
         return new GroupProgress(name, isShare, Map.copyOf(Maps.filterKeys(positions, isKept::test)));
     }

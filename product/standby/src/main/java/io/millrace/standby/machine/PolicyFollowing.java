@@ -44,37 +44,47 @@ final class PolicyFollowing {
 
     /** @param queues gets the configuration of the chosen topics' share groups, if the link has only some topics */
     Step read(Primary primary, Consumer<Map<ConfigResource, Map<String, String>>> queues, Supplier<Step> then) {
+        if (at.link.hasAllTopics()) {
+            return readAll(_ -> true, then);
+        }
         if (isWholeCluster()) {
-            return new Step.ReadPolicies(
+            // A group of the excluded topics may run in both clusters, each with its own settings.
+            return new Step.ReadGroups(
                     Step.Side.OTHER,
-                    theirs -> new Step.ReadPolicies(Step.Side.OWN, present -> found(theirs, present, then)));
+                    groups -> readAll(
+                            groups.stream()
+                                    .filter(group -> group.hasOffsetIn(at::selects))
+                                    .map(GroupProgress::name)
+                                    .collect(Collectors.toSet())::contains,
+                            then));
         }
         return new Step.ReadQueues(
-                primary.topics().keySet().stream().filter(at::selects).collect(Collectors.toSet()), configs -> {
-                    queues.accept(ofLink(configs));
-                    Map<ConfigResource, Map<String, String>> present = new HashMap<>();
-                    configs.keySet()
-                            .forEach(group -> present.put(group, at.image().configs(group)));
-                    return found(only(configs), only(present), then);
+                primary.topics().keySet().stream().filter(at::selects).collect(Collectors.toSet()), all -> {
+                    Map<ConfigResource, Map<String, String>> configs = ofLink(all, _ -> true);
+                    queues.accept(configs);
+                    ofPrimary = ClusterPolicies.NONE.withConfigs(configs);
+                    own = ClusterPolicies.NONE.withConfigs(Maps.toMap(configs.keySet(), at.image()::configs));
+                    return then.get();
                 });
     }
 
-    private static ClusterPolicies only(Map<ConfigResource, Map<String, String>> configs) {
-        return ClusterPolicies.NONE.withConfigs(configs);
+    /** @param isCopiedGroup chooses the groups whose settings are copied, unless the link leaves them out */
+    private Step readAll(Predicate<String> isCopiedGroup, Supplier<Step> then) {
+        return new Step.ReadPolicies(
+                Step.Side.OTHER,
+                theirs -> new Step.ReadPolicies(Step.Side.OWN, present -> {
+                    ofPrimary = theirs.withConfigs(ofLink(theirs.configs(), isCopiedGroup));
+                    own = present.withConfigs(ofLink(present.configs(), isCopiedGroup));
+                    return then.get();
+                }));
     }
 
-    private Step found(ClusterPolicies theirs, ClusterPolicies present, Supplier<Step> then) {
-        ofPrimary = ofLink(theirs);
-        own = ofLink(present);
-        return then.get();
-    }
-
-    private ClusterPolicies ofLink(ClusterPolicies all) {
-        return all.withConfigs(ofLink(all.configs()));
-    }
-
-    private Map<ConfigResource, Map<String, String>> ofLink(Map<ConfigResource, Map<String, String>> configs) {
-        return Map.copyOf(Maps.filterKeys(configs, resource -> !at.link.isOfOwnGroup(resource)));
+    private Map<ConfigResource, Map<String, String>> ofLink(
+            Map<ConfigResource, Map<String, String>> configs, Predicate<String> isCopiedGroup) {
+        return Map.copyOf(Maps.filterKeys(
+                configs,
+                resource -> resource.type() != ConfigResource.Type.GROUP
+                        || (isCopiedGroup.test(resource.name()) && !at.link.isOwnGroup(resource.name()))));
     }
 
     /** Stores the names of the entries before they are copied, so that none can outlast its removal from the primary. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.compat.JavaClients;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,7 @@ import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaFuture;
@@ -199,6 +201,53 @@ class StandbyNamesIT {
                             .assertFailed()
                             .err())
                     .contains("is a standby");
+        }
+    }
+
+    @Test
+    void promotionRestartsAMemberWhoseGroupHasNoOffset() {
+        try (var primary = Region.single("fresh-primary");
+                var standby = Region.single("fresh-standby");
+                var member = standby.clients()
+                        .consumer(Map.of(
+                                "group.id", "fresh", "enable.auto.commit", "false", "auto.offset.reset", "earliest"))) {
+            primary.write("orders", List.of("a", "b"));
+            standby.follow(primary);
+            standby.awaitCut();
+            member.subscribe(List.of("orders"));
+            awaitValues(member, "a", "b");
+
+            standby.millrace("standby", "promote").assertSucceeded();
+
+            awaitValues(member, "a", "b");
+        }
+    }
+
+    private static void awaitValues(Consumer<String, String> member, String... expected) {
+        List<String> values = new ArrayList<>();
+        Awaitility.await().atMost(Region.LIMIT).pollInSameThread().untilAsserted(() -> {
+            member.poll(Duration.ofMillis(100)).forEach(next -> values.add(next.value()));
+            assertThat(values).containsExactly(expected);
+        });
+    }
+
+    @Test
+    void linkThatExcludesTopicsCopiesOnlyTheSettingsOfGroupsThatReadTheOthers() {
+        try (var primary = Region.single("local-primary");
+                var standby = Region.single("local-standby")) {
+            standby.millrace("queue", "create", "local", "--topic", "local.jobs", "--attempts", "3")
+                    .assertSucceeded();
+            primary.millrace("queue", "create", "local", "--topic", "local.jobs", "--delay", "1h")
+                    .assertSucceeded();
+            primary.millrace("queue", "create", "shared", "--topic", "orders").assertSucceeded();
+            Map<String, String> own = settings(standby, "local");
+
+            standby.follow(primary, "--exclude", "local.*,dlq.local");
+            standby.awaitCut();
+
+            assertThat(settings(standby, "shared")).isNotEmpty().isEqualTo(settings(primary, "shared"));
+            assertThat(settings(standby, "local")).isEqualTo(own);
+            standby.millrace("queue", "create", "local", "--attempts", "5").assertSucceeded();
         }
     }
 

@@ -142,6 +142,7 @@ final class DeletedTopicCommands {
                 .deleted(image.deleted().without(kept.id()).with(id, deletions));
         TopicImage topic = new TopicImage(name, id, DeletedReplicas.restored(next.image(), kept, name));
         next.topic(topic);
+        StandbyCommands.restored(next, name, !name.equals(kept.name()));
         if (!LegacyRule.DELETION_DROPS_MOVES.appliesTo(image)) {
             next.moves(all -> withRemainingMoves(all, topic));
         }

@@ -1,5 +1,6 @@
 package io.millrace.metadata.command;
 
+import com.google.common.collect.Sets;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog.Applied;
@@ -47,6 +48,30 @@ final class StandbyCommands {
         return next.done();
     }
 
+    /**
+     * Makes an undeleted copy this cluster's own topic, unless a link still copies its name. A standby would otherwise delete it again, because
+     * the primary lacks it. Release 1.2 keeps the mark.
+     */
+    static void restored(ImageBuilder next, String topic, boolean isRenamed) {
+        ClusterImage image = next.image();
+        Optional<CopyMark> mark =
+                image.state().get(StateParts.COPY_MARKS, topic).filter(CopyMark::isReadOnly);
+        if (mark.isPresent()
+                && StandbyMarks.storesRoles(image)
+                && (isRenamed || StandbyMarks.link(image).isEmpty())) {
+            remove(image, next, topic, Sets.union(OF_MARK, Set.of(StateParts.COPY_DELAYS, StateParts.COPY_GAPS)));
+            next.state(StateParts.COPY_MARKS.set(
+                    topic,
+                    new CopyMark(CopyMark.Role.WRITABLE, "", 0, mark.get().rewind())));
+        }
+    }
+
+    private static void remove(ClusterImage image, ImageBuilder next, String topic, Set<StatePart<?, ?>> parts) {
+        image.state().ofTopic(topic).entries().stream()
+                .filter(entry -> parts.contains(entry.part()))
+                .forEach(entry -> next.state(entry.removal()));
+    }
+
     private static void mark(
             ClusterImage image, ImageBuilder next, TopicImage topic, MetadataCommand.MarkChange change) {
         CopyMark before = StandbyMarks.of(image, topic.name());
@@ -57,9 +82,7 @@ final class StandbyCommands {
         CopyMark.Rewind rewind = change.mark().rewind();
         boolean rewinds = !rewind.equals(before.rewind());
         next.state(StateParts.COPY_MARKS.set(topic.name(), change.mark()));
-        image.state().ofTopic(topic.name()).entries().stream()
-                .filter(entry -> OF_MARK.contains(entry.part()))
-                .forEach(entry -> next.state(entry.removal()));
+        remove(image, next, topic.name(), OF_MARK);
         for (int index = 0; index < topic.partitions().size(); index++) {
             PartitionImage partition = topic.partitions().get(index);
             if (rewinds) {

@@ -7,6 +7,7 @@ import io.millrace.api.queues.SettleRecordsCall.Settlement;
 import io.millrace.broker.api.Await;
 import io.millrace.broker.api.Futures;
 import io.millrace.http.HttpAnswer;
+import io.millrace.metadata.ReadOnly;
 import io.millrace.network.user.ThrottledException;
 import io.millrace.rest.RestCall;
 import io.millrace.rest.RestException;
@@ -156,7 +157,9 @@ final class ReceiveRequest implements PollSteps.Task {
             if (error == Errors.OFFSET_NOT_AVAILABLE) {
                 throw new IOException("its jobs are still being downloaded from tiered storage");
             } else if (error != Errors.NONE) {
-                throw new IOException("broker " + leader + " answers " + error);
+                throw new IOException(ReadOnly.group(call.image(), queue.group(), topic)
+                        .map(_ -> "this cluster is no longer the primary, and the new one delivers the jobs")
+                        .orElse("broker " + leader + " answers " + error));
             }
         } finally { // also for a response that comes too late
             boolean isAnswered = locks.state() == Future.State.SUCCESS;

@@ -32,7 +32,6 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
@@ -281,39 +280,15 @@ final class GroupSteps {
                         group.positions(), position -> new OffsetAndMetadata(position.offset(), position.metadata()))));
     }
 
-    List<String> withMembersIn(Set<String> topics) {
-        return Pieces.of(runningConsumerGroups(), String::length).stream()
-                .flatMap(piece -> admin().describeConsumerGroups(piece).describedGroups().entrySet().stream())
-                .filter(group -> isAssignedAny(group.getKey(), group.getValue(), topics))
-                .map(Map.Entry::getKey)
-                .toList();
-    }
-
-    private static boolean isAssignedAny(String name, KafkaFuture<ConsumerGroupDescription> group, Set<String> topics) {
-        try {
-            return AdminResponses.await(group).members().stream()
-                    .flatMap(member -> member.assignment().topicPartitions().stream())
-                    .anyMatch(partition -> topics.contains(partition.topic()));
-        } catch (KafkaException | IllegalArgumentException e) {
-            // The group may be gone, or have an assignment that only its own clients can decode. Neither may hold up a
-            // promotion.
-            LOG.debug("Cannot describe the group {}", name, e);
-            return false;
-        }
-    }
-
     /** Only consumer groups allow it. A list of the groups spares a request for each one without members. */
     void removeMembers(List<String> groups) {
-        runningConsumerGroups().stream().filter(Set.copyOf(groups)::contains).forEach(this::removeMembers);
-    }
-
-    private List<String> runningConsumerGroups() {
-        return AdminResponses.await(admin().listGroups(ListGroupsOptions.forConsumerGroups())
+        Set<String> names = Set.copyOf(groups);
+        AdminResponses.await(admin().listGroups(ListGroupsOptions.forConsumerGroups())
                         .all())
                 .stream()
-                .filter(group -> !group.groupState().equals(Optional.of(GroupState.EMPTY)))
-                .map(GroupListing::groupId)
-                .toList();
+                .filter(group ->
+                        names.contains(group.groupId()) && !group.groupState().equals(Optional.of(GroupState.EMPTY)))
+                .forEach(group -> removeMembers(group.groupId()));
     }
 
     private void removeMembers(String group) {

@@ -62,7 +62,6 @@ final class StepExecutor {
             case Step.SaveCut each -> after(() -> groups.save(each.changes()), each.then());
             case Step.DeleteSavedCut each -> after(groups::deleteSavedCut, each.then());
             case Step.EditGroups each -> with(groups.edit(each.edits()), each.then());
-            case Step.FindMembers each -> with(groups.withMembersIn(each.topics()), each.then());
             case Step.RemoveMembers each -> after(() -> groups.removeMembers(each.groups()), each.then());
             case Step.DeleteUnusedGroups each -> after(() -> groups.deleteUnused(each.groups()), each.then());
             case Step.RenewGroups each -> after(() -> groups.renew(each.groups()), each.then());

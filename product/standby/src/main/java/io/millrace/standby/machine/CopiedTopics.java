@@ -223,7 +223,7 @@ final class CopiedTopics {
             changes.add(StateParts.COPY_DELAYS.set(
                     topic.name(), new CopyDelays(Optional.of(sinceMs), before.settings(), before.purge())));
             String cause = CopyQueries.hasNoSource(at.image(), topic)
-                    ? "The rewind has put its records aside. The primary lacked it then"
+                    ? "The primary lacked it at the rewind, so it stays empty, and its records stay aside"
                     : "The primary has deleted it";
             notes.put(
                     topic.name(),

@@ -3,6 +3,7 @@ package io.millrace.standby.machine;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.millrace.api.standby.DescribePrimaryCall.Primary;
+import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.standby.CopyMark;
 import java.util.ArrayList;
@@ -13,7 +14,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
@@ -39,10 +39,6 @@ final class GroupFollowing {
         return groups.stream()
                 .filter(group -> !at.link.isOwnGroup(group.name()))
                 .toList();
-    }
-
-    private static List<String> ofLink(Situation at, Stream<String> names) {
-        return names.filter(name -> !at.link.isOwnGroup(name)).distinct().toList();
     }
 
     /**
@@ -177,28 +173,25 @@ final class GroupFollowing {
 
     /**
      * Ends what the readers of this cluster have left in the groups of the link. A member has a position that it could not commit, so it joins
-     * again, and then starts at the primary's offset. An empty group would keep a group of the other type from its name.
+     * again, and then starts at the primary's offset. A group without offsets goes on, because a restart at the end of the log would skip
+     * records. An empty group would keep a group of the other type from its name.
      *
      * <p>This takes no cut, because an offline partition would then hold up a promotion to which the primary has handed over.
      */
     static Step resetReaders(Situation at, Supplier<Step> then) {
-        Set<String> copies = CopyQueries.marked(at.image(), CopyMark::isCopy).stream()
-                .map(TopicImage::name)
-                .collect(Collectors.toSet());
-        return new Step.ReadGroups(
-                Step.Side.OWN,
-                groups -> new Step.FindMembers(copies, withMembers -> {
-                    // A group shows no assignment during a rebalance, so its offsets count too.
-                    Stream<String> readers = Stream.concat(
-                            withMembers.stream(), names(groups, group -> group.hasOffsetIn(copies::contains)));
-                    List<String> unused =
-                            ofLink(at, names(groups, group -> group.positions().isEmpty()));
-                    return new Step.RemoveMembers(ofLink(at, readers), () -> new Step.DeleteUnusedGroups(unused, then));
-                }));
+        return new Step.ReadGroups(Step.Side.OWN, all -> {
+            List<GroupProgress> groups = ofLink(at, all);
+            Predicate<String> isCopy =
+                    topic -> StandbyMarks.of(at.image(), topic).isCopy();
+            return new Step.RemoveMembers(
+                    names(groups, group -> group.hasOffsetIn(isCopy)),
+                    () -> new Step.DeleteUnusedGroups(
+                            names(groups, group -> group.positions().isEmpty()), then));
+        });
     }
 
-    private static Stream<String> names(List<GroupProgress> groups, Predicate<GroupProgress> isChosen) {
-        return groups.stream().filter(isChosen).map(GroupProgress::name);
+    private static List<String> names(List<GroupProgress> groups, Predicate<GroupProgress> isChosen) {
+        return groups.stream().filter(isChosen).map(GroupProgress::name).toList();
     }
 
     static Step renew(Situation at, Supplier<Step> then) {

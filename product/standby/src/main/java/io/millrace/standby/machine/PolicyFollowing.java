@@ -48,15 +48,12 @@ final class PolicyFollowing {
             return readAll(_ -> true, then);
         }
         if (isWholeCluster()) {
-            // A group of the excluded topics may run in both clusters, each with its own settings.
             return new Step.ReadGroups(
                     Step.Side.OTHER,
-                    groups -> readAll(
-                            groups.stream()
-                                    .filter(group -> group.hasOffsetIn(at::selects))
-                                    .map(GroupProgress::name)
-                                    .collect(Collectors.toSet())::contains,
-                            then));
+                    theirs -> new Step.ReadGroups(Step.Side.OWN, present -> {
+                        Set<String> local = localGroups(theirs, present);
+                        return readAll(name -> !local.contains(name), then);
+                    }));
         }
         return new Step.ReadQueues(
                 primary.topics().keySet().stream().filter(at::selects).collect(Collectors.toSet()), all -> {
@@ -66,6 +63,18 @@ final class PolicyFollowing {
                     own = ClusterPolicies.NONE.withConfigs(Maps.toMap(configs.keySet(), at.image()::configs));
                     return then.get();
                 });
+    }
+
+    /** Returns the groups that read only topics outside the link. Both clusters may run such a group, each with its own settings. */
+    private Set<String> localGroups(List<GroupProgress> theirs, List<GroupProgress> present) {
+        Set<String> ofLink = theirs.stream()
+                .filter(group -> group.hasOffsetIn(at::selects))
+                .map(GroupProgress::name)
+                .collect(Collectors.toSet());
+        return Stream.concat(theirs.stream(), present.stream())
+                .filter(group -> group.hasOffsetIn(topic -> !at.selects(topic)) && !ofLink.contains(group.name()))
+                .map(GroupProgress::name)
+                .collect(Collectors.toSet());
     }
 
     /** @param isCopiedGroup chooses the groups whose settings are copied, unless the link leaves them out */

@@ -127,9 +127,6 @@ public sealed interface Step {
     /** The result has the names of the groups that have refused, usually because they have members. */
     record EditGroups(List<GroupEdit> edits, Function<List<String>, Step> then) implements Step {}
 
-    /** Finds the consumer groups of this cluster in which a member is assigned one of these topics. */
-    record FindMembers(Set<String> topics, Function<List<String>, Step> then) implements Step {}
-
     record RemoveMembers(List<String> groups, Supplier<Step> then) implements Step {}
 
     /** Deletes those of these groups that have neither offsets nor members. */

@@ -115,8 +115,10 @@ sealed interface TopicStep {
                     ? 0
                     : Math.min(end, shared);
             if (local.uploaded().get(index) > offset) {
-                return new Conflict("Partition " + index + " cannot be truncated to offset " + offset
-                        + ", because later records are in the bucket. To copy the topic again, delete it here.");
+                return new Conflict(
+                        "Partition " + index + " cannot be truncated to offset " + offset
+                                + ", because later records are in the bucket. Only this cluster has them, so first save them with"
+                                + " 'millrace backup DIRECTORY --topic NAME'. To copy the topic again, delete it here afterwards.");
             }
             offsets.add(offset);
             isIncomplete |= offset < shared;

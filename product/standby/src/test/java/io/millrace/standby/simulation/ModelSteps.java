@@ -114,8 +114,10 @@ final class ModelSteps {
                                 .map(edit -> edit.set().name())
                                 .toList(),
                         each.then());
-            case Step.FindMembers each -> with(List.copyOf(own.running), each.then());
-            case Step.RemoveMembers each -> after(() -> removeMembers(each.groups()), each.then());
+            case Step.RemoveMembers each ->
+                after(
+                        () -> own.running.removeIf(group -> each.groups().contains(group) && !group.startsWith(QUEUE)),
+                        each.then());
             case Step.DeleteUnusedGroups each -> after(() -> each.groups().forEach(own::deleteIfUnused), each.then());
             case Step.RenewGroups each -> each.then();
             case Step.ReadTopics each -> with(definitions(other().image(), each.names()), each.then());
@@ -302,10 +304,6 @@ final class ModelSteps {
                                 group.getValue(),
                                 position -> new GroupProgress.Position(position.offset(), "", List.of())))))
                 .toList();
-    }
-
-    private void removeMembers(List<String> groups) {
-        own.running.removeIf(group -> groups.contains(group) && !group.startsWith(QUEUE));
     }
 
     private void save(SavedCut changes) {

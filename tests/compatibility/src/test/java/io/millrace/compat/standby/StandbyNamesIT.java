@@ -17,6 +17,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -205,7 +206,7 @@ class StandbyNamesIT {
     }
 
     @Test
-    void promotionRestartsAMemberWhoseGroupHasNoOffset() {
+    void memberOfAGroupWithoutOffsetsGoesOnAfterAPromotion() {
         try (var primary = Region.single("fresh-primary");
                 var standby = Region.single("fresh-standby");
                 var member = standby.clients()
@@ -217,9 +218,21 @@ class StandbyNamesIT {
             member.subscribe(List.of("orders"));
             awaitValues(member, "a", "b");
 
-            standby.millrace("standby", "promote").assertSucceeded();
+            String id = member.groupMetadata().memberId();
 
-            awaitValues(member, "a", "b");
+            standby.millrace("standby", "promote").assertSucceeded();
+            standby.write("orders", List.of("c"));
+
+            awaitValues(member, "c");
+            try (Admin admin = standby.clients().admin()) {
+                assertThat(JavaClients.at(
+                                        done(admin.describeConsumerGroups(List.of("fresh"))
+                                                .all()),
+                                        "fresh")
+                                .members())
+                        .extracting(MemberDescription::consumerId)
+                        .containsExactly(id);
+            }
         }
     }
 
@@ -232,7 +245,7 @@ class StandbyNamesIT {
     }
 
     @Test
-    void linkThatExcludesTopicsCopiesOnlyTheSettingsOfGroupsThatReadTheOthers() {
+    void linkThatExcludesTopicsCopiesTheSettingsOfAllGroupsButThoseThatReadOnlyThem() {
         try (var primary = Region.single("local-primary");
                 var standby = Region.single("local-standby")) {
             standby.millrace("queue", "create", "local", "--topic", "local.jobs", "--attempts", "3")
@@ -240,14 +253,37 @@ class StandbyNamesIT {
             primary.millrace("queue", "create", "local", "--topic", "local.jobs", "--delay", "1h")
                     .assertSucceeded();
             primary.millrace("queue", "create", "shared", "--topic", "orders").assertSucceeded();
+            primary.millrace("queue", "create", "unused", "--allow-loss").assertSucceeded();
             Map<String, String> own = settings(standby, "local");
 
             standby.follow(primary, "--exclude", "local.*,dlq.local");
             standby.awaitCut();
 
-            assertThat(settings(standby, "shared")).isNotEmpty().isEqualTo(settings(primary, "shared"));
+            for (String queue : List.of("shared", "unused")) {
+                assertThat(settings(standby, queue)).isNotEmpty().isEqualTo(settings(primary, queue));
+            }
             assertThat(settings(standby, "local")).isEqualTo(own);
             standby.millrace("queue", "create", "local", "--attempts", "5").assertSucceeded();
+        }
+    }
+
+    @Test
+    void copyThatIsUndeletedUnderAnotherNameBelongsToTheStandby() {
+        try (var primary = Region.single("rescue-primary");
+                var standby = Region.single("rescue-standby")) {
+            primary.write("orders", List.of("a"));
+            standby.follow(primary, "--keep", "0s");
+            standby.awaitCut();
+
+            standby.millrace("topic", "delete", "orders", "--yes").assertSucceeded();
+            standby.millrace("topic", "undelete", "orders", "--as", "rescued").assertSucceeded();
+            standby.write("rescued", List.of("b"));
+            primary.write("later", List.of("c"));
+            standby.awaitStatus("later");
+            standby.awaitCut();
+            standby.millrace("standby", "promote").assertSucceeded();
+
+            assertThat(standby.read("rescued")).containsExactly("a", "b");
         }
     }
 

@@ -12,6 +12,9 @@ import org.apache.kafka.common.internals.Topic;
 public final class InternalTopics {
     public static final String SCHEMAS = "__millrace_schemas";
 
+    /** Begins the name of a topic that a copy only validates, to learn the defaults of its target. No such topic is created. */
+    public static final String PROBE_PREFIX = "defaults-";
+
     /** The first half of the id. No random id has it, because it is not of version 4. */
     private static final long SCHEMAS_MARK = 0x7363_6865_6d61_7301L;
 

@@ -63,7 +63,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The listeners and client connections of a broker, with the event loops that they share. Safe for any thread. */
-public final class NetworkServer implements AutoCloseable, ClientControl {
+public final class NetworkServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkServer.class);
     private static final int BACKLOG = 1024;
     private static final long SHUTDOWN_MS_MAX = 500;
@@ -139,12 +139,12 @@ public final class NetworkServer implements AutoCloseable, ClientControl {
         service = new RequestService(dispatcher);
     }
 
-    @Override
+    /** See {@link ClientControl#produceTotals}. */
     public ProduceStages.Totals produceTotals() {
         return stats.produceStages().totals();
     }
 
-    @Override
+    /** See {@link ClientControl#refuseClients}. */
     public void refuseClients(boolean refuse) {
         if (refusingClients != refuse) {
             refusingClients = refuse;
@@ -154,7 +154,7 @@ public final class NetworkServer implements AutoCloseable, ClientControl {
         }
     }
 
-    @Override
+    /** See {@link ClientControl#disconnectClients}. */
     public void disconnectClients() {
         forEachConnection(connection -> {
             if (!connection.peer().equals(Peer.BROKER) && connection.state() instanceof ConnectionState.Client) {
@@ -163,7 +163,7 @@ public final class NetworkServer implements AutoCloseable, ClientControl {
         });
     }
 
-    @Override
+    /** See {@link ClientControl#sendClientsAway}. */
     public void sendClientsAway(Duration patience) {
         detours.setPatience(patience);
     }

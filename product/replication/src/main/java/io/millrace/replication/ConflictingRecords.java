@@ -6,11 +6,11 @@ import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.replication.follower.RecordKeeper;
 import io.millrace.storage.AppendOutcome;
 import io.millrace.storage.LogAppend;
-import io.millrace.storage.LogCopy;
 import io.millrace.storage.LogListener;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.PartitionLog;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -51,7 +51,9 @@ record ConflictingRecords(int brokerId, LogStore logs, UnknownLogs unknown, Supp
                 (id + " " + from + " " + end + " " + log.latestEpoch()).getBytes(StandardCharsets.UTF_8));
         Uuid copyId = new Uuid(hash.getMostSignificantBits() >>> 1, hash.getLeastSignificantBits());
         return unknown.create(new TopicIdPartition(copyId, 0, id.topic()))
-                .thenCompose(copy -> copy(id, Math.max(from, copy.end().offset()), end, copy))
+                .thenCompose(copy -> SplitTransactions.find(logs.repairs(), id, log.localStartOffset(), from, end)
+                        .thenCompose(split -> copy(
+                                id, split, Math.max(split.start(), copy.end().offset()), end, copy)))
                 .whenComplete((_, failure) -> LOG.atLevel(levelOf(id, failure))
                         .log(
                                 "{}: {} the committed records of this replica at offsets {} to {}. {}",
@@ -84,7 +86,8 @@ record ConflictingRecords(int brokerId, LogStore logs, UnknownLogs unknown, Supp
                 >= 2;
     }
 
-    private CompletableFuture<Void> copy(TopicIdPartition source, long from, long end, PartitionLog copy) {
+    private CompletableFuture<Void> copy(
+            TopicIdPartition source, SplitTransactions split, long from, long end, PartitionLog copy) {
         if (from >= end) {
             Flush flush = new Flush(copy.end().offset(), new CompletableFuture<>());
             copy.listen(flush);
@@ -92,20 +95,20 @@ record ConflictingRecords(int brokerId, LogStore logs, UnknownLogs unknown, Supp
         }
         return logs.repairs()
                 .copy(source, from, end)
-                .thenCompose(part -> append(part, copy).thenCompose(_ -> copy(source, part.endOffset(), end, copy)));
+                .thenCompose(part -> append(split.select(part), part.epoch(), copy)
+                        .thenCompose(_ -> copy(source, split, part.endOffset(), end, copy)));
     }
 
-    private static CompletableFuture<Void> append(LogCopy part, PartitionLog copy) {
-        if (!part.batches().hasRemaining()) {
+    private static CompletableFuture<Void> append(ByteBuffer batches, int epoch, PartitionLog copy) {
+        if (!batches.hasRemaining()) {
             return CompletableFuture.completedFuture(null);
         }
-        long first = RecordBatchFormat.baseOffset(part.batches(), part.batches().position());
+        long first = RecordBatchFormat.baseOffset(batches, batches.position());
         CompletableFuture<?> started =
                 copy.sizeInBytes() == 0 ? copy.restart(first) : CompletableFuture.completedFuture(null);
         return started.thenCompose(_ -> {
                     CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
-                    copy.append(LogAppend.of(
-                            part.batches(), part.epoch(), LogAppend.Origin.REPLICATION, outcome::complete));
+                    copy.append(LogAppend.of(batches, epoch, LogAppend.Origin.REPLICATION, outcome::complete));
                     return outcome;
                 })
                 .thenAccept(outcome -> {

@@ -396,6 +396,11 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
         return rack.isEmpty() || !readsInRack() || leader < 0 || leader == replicas.brokerId() ? THIS_REPLICA : leader;
     }
 
+    /** Ends the wait for leaders that do not answer. It is for a broker that is cut off, and so would not learn of new leaders. */
+    public void giveUpSilentLeaders() {
+        allFetchers().forEach(ReplicaFetchers::giveUpSilentLeaders);
+    }
+
     /** Notes a fetch request of a follower, whichever partitions it names. */
     public void heardFrom(int brokerId) {
         if (image.brokers().containsKey(brokerId)) {

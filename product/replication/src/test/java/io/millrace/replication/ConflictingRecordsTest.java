@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.google.common.collect.Streams;
 import io.millrace.replication.follower.RecordKeeper;
 import io.millrace.replication.validation.TestBatches;
 import io.millrace.storage.AppendOutcome;
@@ -17,12 +18,20 @@ import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.store.LogDirectories;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -40,9 +49,7 @@ class ConflictingRecordsTest {
         logger.setLevel(Level.WARN);
         try (LogStore logs = LogDirectories.open(LogStoreConfig.of(directory.resolve("data")), PreviousLogDirs.NONE)) {
             PartitionLog log = logs.open(ID, LogConfig.DEFAULTS).join();
-            CompletableFuture<AppendOutcome> appended = new CompletableFuture<>();
-            log.append(LogAppend.of(TestBatches.batch(1, 1), 0, LogAppend.Origin.CLIENT, appended::complete));
-            assertThat(appended.join()).isInstanceOf(AppendOutcome.Appended.class);
+            append(log, TestBatches.batch(1, 1), LogAppend.Origin.CLIENT);
             logs.delete(ID).join();
             var keeper = new ConflictingRecords(
                     BROKER,
@@ -58,5 +65,75 @@ class ConflictingRecordsTest {
             logger.setLevel(null);
             logger.detachAppender(logged);
         }
+    }
+
+    /** Producers 1 and 2 commit behind the truncation. Producer 3 aborts there, and producer 4 begins there. */
+    @Test
+    void keepsTheEarlierRecordsOfATransactionThatCommitsInTheRemovedPart(@TempDir Path directory) throws Exception {
+        try (LogStore logs = LogDirectories.open(LogStoreConfig.of(directory.resolve("data")), PreviousLogDirs.NONE)) {
+            PartitionLog log = logs.open(ID, LogConfig.DEFAULTS).join();
+            write(log, 1, 0, "committed earlier");
+            end(log, 1, ControlRecordType.COMMIT);
+            write(log, 1, 1, "first half");
+            write(log, 2, 0, "without a later record");
+            write(log, 3, 0, "aborted");
+            append(log, TestBatches.batch(3_000, 1), LogAppend.Origin.CLIENT);
+            long truncation = log.end().offset();
+            write(log, 1, 2, "second half");
+            write(log, 4, 0, "later");
+            end(log, 1, ControlRecordType.COMMIT);
+            end(log, 2, ControlRecordType.COMMIT);
+            end(log, 3, ControlRecordType.ABORT);
+            end(log, 4, ControlRecordType.COMMIT);
+            var unknown = new UnknownLogs(logs, new DeletedTopicLogs(BROKER, logs));
+            var keeper = new ConflictingRecords(
+                    BROKER, logs, unknown, new ModelMetadata(new VirtualTime(), new Random(0)).new View()::image);
+
+            for (int attempt = 0; attempt < 2; attempt++) {
+                keeper.keep(log, truncation, RecordKeeper.Reason.REWIND).join();
+            }
+
+            assertThat(logs.stored().stream().filter(each -> !each.equals(ID)))
+                    .singleElement()
+                    .satisfies(copy -> assertThat(values(logs, logs.opened(copy).orElseThrow()))
+                            .containsExactly("first half", "without a later record", "second half", "later"));
+        }
+    }
+
+    private static void write(PartitionLog log, long producerId, int sequence, String value) {
+        var record = new SimpleRecord(Utils.utf8(value));
+        append(
+                log,
+                MemoryRecords.withTransactionalRecords(
+                                log.end().offset(), Compression.NONE, producerId, (short) 0, sequence, 0, record)
+                        .buffer(),
+                LogAppend.Origin.REPLICATION);
+    }
+
+    private static void end(PartitionLog log, long producerId, ControlRecordType outcome) {
+        var marker = new EndTransactionMarker(outcome, 0);
+        append(
+                log,
+                MemoryRecords.withEndTransactionMarker(log.end().offset(), 1, 0, producerId, (short) 0, marker)
+                        .buffer(),
+                LogAppend.Origin.REPLICATION);
+    }
+
+    private static void append(PartitionLog log, ByteBuffer batch, LogAppend.Origin origin) {
+        CompletableFuture<AppendOutcome> appended = new CompletableFuture<>();
+        log.append(LogAppend.of(batch, 0, origin, appended::complete));
+        assertThat(appended.join()).isInstanceOf(AppendOutcome.Appended.class);
+    }
+
+    private static List<String> values(LogStore logs, PartitionLog log) {
+        ByteBuffer batches = logs.repairs()
+                .copy(log.partition(), log.localStartOffset(), log.end().offset())
+                .join()
+                .batches();
+        return Streams.stream(MemoryRecords.readableRecords(batches).batches())
+                .filter(batch -> !batch.isControlBatch())
+                .flatMap(Streams::stream)
+                .map(record -> Utils.utf8(record.value()))
+                .toList();
     }
 }

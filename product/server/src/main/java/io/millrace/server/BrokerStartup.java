@@ -47,6 +47,7 @@ import io.millrace.monitoring.metrics.BrokerMetrics;
 import io.millrace.monitoring.metrics.StartupMetrics;
 import io.millrace.monitoring.metrics.export.MetricsServer;
 import io.millrace.monitoring.telemetry.PushedMetrics;
+import io.millrace.network.BrokerClients;
 import io.millrace.network.NetworkConfig;
 import io.millrace.network.NetworkServer;
 import io.millrace.network.peer.BrokerConnections;
@@ -611,7 +612,11 @@ final class BrokerStartup {
         if (metadata.node().isMember()) {
             warmUp.finish(metadata.log()::image, metadata.brokerId());
         }
-        metadata.node().serve(storage.logDirs(), network.server(), work(network, brokers));
+        metadata.node()
+                .serve(
+                        storage.logDirs(),
+                        new BrokerClients(network.server(), brokers.replication()::giveUpSilentLeaders),
+                        work(network, brokers));
         followKeyRotations(extensions.keys(), operations);
         return dispatcher;
     }

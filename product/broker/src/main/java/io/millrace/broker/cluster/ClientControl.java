@@ -20,4 +20,7 @@ public interface ClientControl {
      * @param patience how long it has to go on. Zero answers all clients at once
      */
     void sendClientsAway(Duration patience);
+
+    /** Sends the consumers of followers to their leaders now, if those do not answer. */
+    void sendConsumersToSilentLeaders();
 }

@@ -28,6 +28,7 @@ final class ControllerLoss {
 
     private long nextDisconnectNanos;
     private Duration patience = Duration.ZERO;
+    private boolean isSessionOver;
 
     ControllerLoss(ClientControl clients, long sessionNanos) {
         this.clients = clients;
@@ -41,6 +42,12 @@ final class ControllerLoss {
 
     /** @param silentNanos see {@link BrokerHeartbeats#silentNanos} */
     void tick(long silentNanos, Supplier<List<Voter>> quorum) {
+        // This comes before the first disconnect. KafkaJS would then wait for this broker, which the others no longer
+        // name.
+        if (silentNanos >= sessionNanos && !isSessionOver) {
+            clients.sendConsumersToSilentLeaders();
+        }
+        isSessionOver = silentNanos >= sessionNanos;
         List<Voter> voters = silentNanos < firstDisconnectNanos ? List.of() : quorum.get();
         int majority = voters.size() / 2 + 1;
         List<Voter> others = voters.stream().filter(voter -> !voter.isSelf()).toList();

@@ -16,6 +16,7 @@ class ControllerLossTest implements ClientControl {
 
     private final ControllerLoss loss = new ControllerLoss(this, 8);
     private final List<Long> disconnects = new ArrayList<>();
+    private final List<Long> redirects = new ArrayList<>();
     private Duration patience = Duration.ZERO;
     private long now;
 
@@ -39,6 +40,11 @@ class ControllerLossTest implements ClientControl {
         patience = next;
     }
 
+    @Override
+    public void sendConsumersToSilentLeaders() {
+        redirects.add(now);
+    }
+
     private void beSilentUntil(long end, Voter... voters) {
         for (now = 0; now <= end; now++) {
             loss.tick(now, () -> List.of(voters));
@@ -58,6 +64,9 @@ class ControllerLossTest implements ClientControl {
         assertThat(patience).isZero();
         beSilentUntil(10, SELF, SILENT, SILENT);
         assertThat(disconnects).endsWith(48L, 10L);
+        assertThat(redirects)
+                .as("once in each silence, before its first disconnect")
+                .containsExactly(8L, 8L, 8L);
     }
 
     @Test

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
@@ -15,12 +14,6 @@ import org.apache.kafka.common.Uuid;
 
 /** Changes topics with Kafka's admin client. */
 record AdminTopicChanges(Admin admin) implements TopicChanges {
-    @Override
-    public Config validate(NewTopic topic) {
-        return await(
-                new ResourceWriter(admin, true).createTopics(List.of(topic)).config(topic.name()));
-    }
-
     @Override
     public Uuid create(NewTopic topic) {
         return await(new ResourceWriter(admin).createTopics(List.of(topic)).topicId(topic.name()));

@@ -2,16 +2,12 @@ package io.millrace.migration.cluster;
 
 import java.util.List;
 import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /** Creates and changes topics in the target of a copy. The methods block, and throw the exception of a Kafka error code. */
 public interface TopicChanges {
-    /** Returns the configuration that a new topic would have, and creates nothing. */
-    Config validate(NewTopic topic);
-
     /** Returns the id of the new topic. */
     Uuid create(NewTopic topic);
 

@@ -6,6 +6,7 @@ import io.millrace.client.Pieces;
 import io.millrace.client.RequestRetries;
 import io.millrace.client.ResourceReader;
 import io.millrace.client.ResourceWriter;
+import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.config.TopicOrigin;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.TopicConfigs;
@@ -67,8 +68,10 @@ final class TopicCopy {
 
     /** Returns the configuration that a new topic would have in the target. */
     private Config probe(Map<String, String> configs) {
-        return target.validate(
-                new NewTopic("defaults-" + UUID.randomUUID(), Optional.of(1), replicas).configs(configs));
+        var probe = new NewTopic(InternalTopics.PROBE_PREFIX + UUID.randomUUID(), Optional.of(1), replicas)
+                .configs(configs);
+        return await(
+                new ResourceWriter(admin, true).createTopics(List.of(probe)).config(probe.name()));
     }
 
     private boolean targetAccepts(Map<String, String> configs) {

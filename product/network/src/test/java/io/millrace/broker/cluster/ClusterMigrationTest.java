@@ -25,6 +25,7 @@ import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.metadata.controller.MoveScheduler;
 import io.millrace.metadata.load.LoadReport;
 import io.millrace.metadata.slow.DemotionPolicy;
+import io.millrace.network.BrokerClients;
 import io.millrace.network.NetworkConfig;
 import io.millrace.network.NetworkServer;
 import io.millrace.quorum.local.LocalMetadataLog;
@@ -344,7 +345,7 @@ class ClusterMigrationTest {
 
         void serve() throws Exception {
             node().register(List.of(new Endpoint("TEST", "127.0.0.1", port, SecurityProtocol.PLAINTEXT)), this);
-            node().serve(this, server, new WorkSources(Map::of, () -> 0, () -> 0));
+            node().serve(this, new BrokerClients(server, () -> {}), new WorkSources(Map::of, () -> 0, () -> 0));
         }
 
         /** The next start uses the files as they are now. The copy starts again if one is renamed meanwhile. */

@@ -27,6 +27,7 @@ import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.metadata.controller.MoveScheduler;
 import io.millrace.metadata.load.LoadReport;
 import io.millrace.metadata.slow.DemotionPolicy;
+import io.millrace.network.BrokerClients;
 import io.millrace.network.NetworkConfig;
 import io.millrace.network.NetworkServer;
 import io.millrace.quorum.local.NodeIdentity;
@@ -107,7 +108,7 @@ class ClusterNodeTest {
         ClusterNode node = ClusterNode.openStandalone(settings("first"), router);
         apply(node, new CreateCluster(node.identity().clusterId(), FeatureLevel.LATEST));
         register(node, HostAddresses.OF_PROCESS.resolve(address).getPort());
-        node.serve(new OneLogDir(), server, NO_WORK);
+        node.serve(new OneLogDir(), new BrokerClients(server, () -> {}), NO_WORK);
         return node;
     }
 
@@ -227,7 +228,8 @@ class ClusterNodeTest {
         JoinRequest request = new JoinRequest(
                 new Uuid(6, 6), false, new AdmitBroker(1, OTHER_DIRECTORY, "h:1", null, FeatureLevelRange.KNOWN));
 
-        assertThat(new BrokerAdmission(node, Socket::new, new OneLogDir(), server, NO_WORK).answer(request))
+        assertThat(new BrokerAdmission(node, Socket::new, new OneLogDir(), new BrokerClients(server, () -> {}), NO_WORK)
+                        .answer(request))
                 .isInstanceOf(JoinResponse.Retry.class);
         node.metadata().close();
     }

@@ -195,6 +195,10 @@ final class FollowerPartition {
         return wasAccepted;
     }
 
+    void loseContact() {
+        partition.noteContact(leaderEpoch, false);
+    }
+
     /** @param appends of the response from which the event follows */
     void handle(FollowerEvent event, FetchResponseAppends appends) {
         List<FollowerEffect> effects = step(event);

@@ -209,6 +209,18 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
         }
     }
 
+    /** Lets the partitions send their consumers to the leader without further checks. The next check undoes that if the leader has responded. */
+    void giveUpIfSilent() {
+        List<FollowerPartition> silent;
+        synchronized (this) {
+            silent = wasSilent ? List.copyOf(partitions.values()) : List.of();
+        }
+        silent.forEach(FollowerPartition::loseContact);
+        synchronized (this) {
+            mayLackContact |= !silent.isEmpty();
+        }
+    }
+
     /** The leader sends consumers here again at once, so the partitions do not wait for the next check. */
     private void silenceEnded() {
         List<FollowerPartition> all;

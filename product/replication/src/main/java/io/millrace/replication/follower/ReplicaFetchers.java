@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
 
 /**
  * Assigns partitions to fetchers: num.replica.fetchers for each leader, created at their first use. Changed on the
- * metadata log's thread; {@link #reportPosition} and {@link #close} are safe for any thread.
+ * metadata log's thread; {@link #reportPosition}, {@link #giveUpSilentLeaders} and {@link #close} are safe for any thread.
  */
 public final class ReplicaFetchers {
     private final ReplicationEnvironment environment;
@@ -103,6 +103,15 @@ public final class ReplicaFetchers {
         if (assignment != null) {
             assignment.fetcher.reportPosition(id);
         }
+    }
+
+    /** See {@link ReplicaFetcher#giveUpIfSilent}. */
+    public void giveUpSilentLeaders() {
+        List<ReplicaFetcher> all;
+        synchronized (this) {
+            all = byLeader.values().stream().flatMap(List::stream).toList();
+        }
+        all.forEach(ReplicaFetcher::giveUpIfSilent);
     }
 
     public synchronized void close() {

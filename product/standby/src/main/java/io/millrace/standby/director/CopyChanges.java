@@ -18,8 +18,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaFuture;
@@ -83,20 +81,9 @@ public record CopyChanges(
 
     private static final short FIRST_VERSION = 0;
 
-    @Override
-    public Config validate(NewTopic topic) {
-        return new Config(create(topic, true).configs().stream()
-                .map(each -> new ConfigEntry(each.name(), each.value()))
-                .toList());
-    }
-
     /** The handler makes a copy that a broker creates read-only at once. */
     @Override
     public Uuid create(NewTopic topic) {
-        return create(topic, false).topicId();
-    }
-
-    private CreateTopicsResponseData.CreatableTopicResult create(NewTopic topic, boolean onlyValidates) {
         var created = new CreateTopicsRequestData.CreatableTopic()
                 .setName(topic.name())
                 .setNumPartitions(topic.numPartitions())
@@ -106,14 +93,14 @@ public record CopyChanges(
                         .add(new CreateTopicsRequestData.CreatableTopicConfig()
                                 .setName(key)
                                 .setValue(value)));
-        var request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS).setValidateOnly(onlyValidates);
+        var request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
         request.topics().add(created);
         var result = send(request, new CreateTopicsResponseData())
                 .topics()
                 .iterator()
                 .next();
         require(result.errorCode(), result.errorMessage());
-        return result;
+        return result.topicId();
     }
 
     @Override

@@ -115,10 +115,9 @@ sealed interface TopicStep {
                     ? 0
                     : Math.min(end, shared);
             if (local.uploaded().get(index) > offset) {
-                return new Conflict(
-                        "Partition " + index + " cannot be truncated to offset " + offset
-                                + ", because later records are in the bucket. Only this cluster has them, so first save them with"
-                                + " 'millrace backup DIRECTORY --topic NAME'. To copy the topic again, delete it here afterwards.");
+                return new Conflict("Partition " + index + " cannot be truncated to offset " + offset
+                        + ", because later records are in the bucket. Only this cluster has them. To keep them and copy the topic again, delete"
+                        + " it here, and then run 'millrace topic undelete TOPIC --as NAME'.");
             }
             offsets.add(offset);
             isIncomplete |= offset < shared;

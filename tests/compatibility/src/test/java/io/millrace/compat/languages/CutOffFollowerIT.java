@@ -20,9 +20,10 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIf;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The Java client, librdkafka and KafkaJS read from the follower in their rack, and leave it when it cannot reach its leader. */
 @DisabledIf("io.millrace.compat.BrokerUnderTest#isApacheKafka")
@@ -47,8 +48,10 @@ final class CutOffFollowerIT {
         Node.requirePackages(20, 0);
     }
 
-    @Test
-    void consumersLeaveAFollowerThatHasLostItsLeader() throws IOException {
+    /** A follower that has lost all brokers also closes the connections of its clients, and is no longer in the metadata. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void consumersLeaveAFollowerThatHasLostItsLeader(boolean losesAllBrokers) throws IOException {
         try (Network network = Network.of(3)) {
             var cluster = StartedCluster.start("racks", network.hosts().subList(0, 1), settings(network, 0));
             try {
@@ -61,7 +64,7 @@ final class CutOffFollowerIT {
                             .all());
                 }
                 cluster.awaitInSync(TOPIC);
-                readAcrossTheCut(network, cluster);
+                readAcrossTheCut(network, cluster, losesAllBrokers ? List.of(LEADER, 0) : List.of(LEADER));
             } finally {
                 cluster.killIfAlive();
             }
@@ -81,7 +84,7 @@ final class CutOffFollowerIT {
         return network.hosts().get(id).address() + ":" + METRICS_PORT;
     }
 
-    private void readAcrossTheCut(Network network, StartedCluster cluster) throws IOException {
+    private void readAcrossTheCut(Network network, StartedCluster cluster, List<Integer> lost) throws IOException {
         String bootstrap = cluster.broker(0).bootstrap();
         try (var librdkafka = Python.driver("confluent", bootstrap).memberInRack(RACK, "librdkafka", TOPIC, SESSION);
                 var kafkaJs = Node.driver("kafkajs", bootstrap).memberInRack(RACK, "kafkajs", TOPIC, SESSION);
@@ -93,8 +96,10 @@ final class CutOffFollowerIT {
             writeAndRead(cluster, "from the follower", java, members);
             assertThat(bytesFromLeader(network)).isEqualTo(bytesBefore);
 
-            network.disconnect(LEADER, FOLLOWER);
-            network.disconnect(FOLLOWER, LEADER);
+            for (int broker : lost) {
+                network.disconnect(broker, FOLLOWER);
+                network.disconnect(FOLLOWER, broker);
+            }
 
             writeAndRead(cluster, "from the leader", java, members);
             assertThat(bytesFromLeader(network)).isGreaterThan(bytesBefore);

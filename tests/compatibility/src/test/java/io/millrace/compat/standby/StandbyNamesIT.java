@@ -4,6 +4,7 @@ import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.compat.JavaClients;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,7 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIf;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A standby takes writes only under the names of topics and groups that its link leaves out. */
 @DisabledIf("io.millrace.compat.BrokerUnderTest#isApacheKafka")
@@ -73,10 +75,13 @@ class StandbyNamesIT {
     }
 
     @Test
-    void createsOnlyTheTopicsThatTheLinkLeavesOut() {
+    void createsOnlyTheTopicsThatTheLinkLeavesOut(@TempDir Path directory) {
         try (var primary = Region.single("names-primary");
                 var standby = Region.single("names-standby")) {
             primary.write("orders", List.of("a"));
+            primary.write("local.saved", List.of("b"));
+            String backup = directory.resolve("backup").toString();
+            primary.millrace("backup", backup).assertSucceeded();
             standby.follow(primary, "--exclude", "local.*");
             standby.awaitCut();
 
@@ -86,9 +91,11 @@ class StandbyNamesIT {
                     .contains("create the topic later on " + primary.cluster().bootstrap(), "--exclude");
             standby.millrace("queue", "create", "trial", "--topic", "orders").assertFailed();
             standby.millrace("topic", "create", "local.events").assertSucceeded();
+            standby.millrace("restore", backup, "--topic", "local.saved").assertSucceeded();
+            assertThat(standby.read("local.saved")).containsExactly("b");
 
             assertThat(standby.follow(primary, "--exclude", "other").err())
-                    .contains("the link does not leave them out: local.events.");
+                    .contains("the link does not leave them out: local.events, local.saved.");
             assertThat(standby.millrace("topic", "list").assertSucceeded().out())
                     .contains("local.events")
                     .doesNotContain("later", "dlq.trial");

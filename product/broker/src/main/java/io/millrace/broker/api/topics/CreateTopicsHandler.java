@@ -11,6 +11,7 @@ import io.millrace.broker.topics.TopicPlan.Planned;
 import io.millrace.broker.topics.TopicPlan.Refused;
 import io.millrace.broker.topics.TopicPlanner;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.ReadOnly;
@@ -89,7 +90,11 @@ public record CreateTopicsHandler(
             if (count != null) {
                 plans.put(
                         topic.name(),
-                        plan(planner, topic, count, limitError.or(() -> refusalOfStandby(context, image, topic))));
+                        plan(
+                                planner,
+                                topic,
+                                count,
+                                limitError.or(() -> refusalOfStandby(context, image, request, topic))));
             }
         }
         return new Plans(plans, planner.image());
@@ -109,8 +114,10 @@ public record CreateTopicsHandler(
     }
 
     /** Below feature level 12, the broker that creates a standby's copies may do that as a client. */
-    private static Optional<String> refusalOfStandby(RequestContext context, ClusterImage image, CreatableTopic topic) {
+    private static Optional<String> refusalOfStandby(
+            RequestContext context, ClusterImage image, CreateTopicsRequestData request, CreatableTopic topic) {
         return ReadOnly.topicOfClient(image, topic.name())
+                .filter(_ -> !(request.validateOnly() && topic.name().startsWith(InternalTopics.PROBE_PREFIX)))
                 .filter(_ ->
                         StandbyMarks.storesRoles(image) && !context.access().isBroker());
     }

@@ -160,6 +160,7 @@ final class PairChecks {
                         request.allowsPartialTransactions(),
                         cluster.disk.copy(),
                         mustStay));
+        acceptTriedOffsets(cluster);
         maySplit |= cluster.role().kind() != PairRole.Kind.YIELDING;
         handedOver.clear();
         disturbed();
@@ -356,19 +357,23 @@ final class PairChecks {
                             || lost.getOrDefault(topic.name(), 0L) <= topic.atRisk(),
                     () -> cluster + " has lost " + lost + ", and has shown " + topic);
         }
-        // A reader of the standby has really read its records, and nothing can reset it without the primary.
-        force.before()
-                .groups
-                .forEach((group, positions) -> positions.forEach((partition, position) -> {
-                    if (StandbyMarks.of(force.before().image, partition.topic()).isReadOnly()
-                            && position.metadata().equals("tried")) {
-                        consumed(
-                                group,
-                                Objects.requireNonNull(force.before().logs.get(partition)).entries.stream()
-                                        .limit(position.offset())
-                                        .toList());
-                    }
-                }));
+    }
+
+    /**
+     * A reader of the standby has really read its records, and nothing can reset it without the primary. That counts from the start of a
+     * forced promotion, which can move the offset back, and then be overridden before its end.
+     */
+    private void acceptTriedOffsets(ModelCluster cluster) {
+        cluster.disk.groups.forEach((group, positions) -> positions.forEach((partition, position) -> {
+            if (cluster.mark(partition.topic()).isReadOnly()
+                    && position.metadata().equals("tried")) {
+                consumed(
+                        group,
+                        cluster.log(partition).entries.stream()
+                                .limit(position.offset())
+                                .toList());
+            }
+        }));
     }
 
     private void checkTransactions(ModelCluster cluster, boolean allowsPartial) {
@@ -412,10 +417,20 @@ final class PairChecks {
         return selection.test(partition.topic()) && !retired.contains(origin);
     }
 
+    /**
+     * No group has to read what the primary has purged. Such records count as consumed, but a primary from older disks has purged other records
+     * than the standby has at those offsets.
+     */
+    private long firstOwed(ModelCluster cluster, TopicPartition partition) {
+        ModelLog other = cluster.other().disk.logs.get(partition);
+        return other != null && lostWithDisks.containsKey(cluster.other()) ? other.start : 0;
+    }
+
     void checkGroups(ModelCluster cluster) {
         cluster.disk.groups.forEach((group, positions) -> positions.forEach((partition, position) -> {
             ModelLog log = cluster.log(partition);
-            List<Entry> passed = new ArrayList<>(log.visible(0, position.offset()));
+            List<Entry> passed = new ArrayList<>(
+                    log.visible(Math.min(firstOwed(cluster, partition), position.offset()), position.offset()));
             position.finished()
                     .forEach(batch -> passed.addAll(log.visible(batch.firstOffset(), batch.lastOffset() + 1)));
             boolean isWithinLog = position.offset() <= log.end()

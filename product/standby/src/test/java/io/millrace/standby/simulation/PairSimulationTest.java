@@ -37,7 +37,9 @@ class PairSimulationTest {
                 349_262, // a primary from older disks commits a transaction whose last record it has lost
                 350_200, // a standby from older disks has a writable topic from which the primary was promoted
                 351_305, // the primary deletes a topic that the standby could not rewind
-                802_841 // a primary from older disks commits a transaction in part, and is then promoted itself
+                802_841, // a primary from older disks commits a transaction in part, and is then promoted itself
+                831_446, // a forced promotion moves the offset of a trial run back, and is overridden before its end
+                838_496 // a primary from older disks purges offsets at which the standby has other records
             })
     void invariantsHoldForSeedsThatOnceFailed(long seed) {
         assertThatCode(new PairSimulation(seed, PairBug.NONE, null)::run).doesNotThrowAnyException();

@@ -12,9 +12,15 @@ import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.broker.topics.TopicDefaults;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Deletion.TransactionOutcome;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataCommand.AdoptTopic;
+import io.millrace.metadata.MetadataCommand.CreateTopic;
+import io.millrace.metadata.MetadataCommand.RecordTransactionOutcome;
+import io.millrace.metadata.MetadataCommand.RecordUnknownTopics;
+import io.millrace.metadata.MetadataCommand.UnknownTopic;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.protocol.RemovedRecordsId;
 import io.millrace.protocol.operation.OperationClient;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.OperationType.Empty;
@@ -75,8 +81,22 @@ public record AdoptOperation(MetadataLog metadata, TopicDefaults defaults) imple
         }
         AdoptTopic command = new AdoptionPlan(Await.response(metadata.latest()), defaults)
                 .command(report.rows(), request.newName(), request.partitions());
-        return context.submit(command)
+        return abortOpenTransactions(context, command.topic())
+                .thenCompose(_ -> context.submit(command))
                 .thenApply(_ -> context.changed("topic", command.topic().name(), "adopted"));
+    }
+
+    /**
+     * No coordinator knows the log with the records that a truncation has removed. A transaction that is open there would hide all later
+     * records from consumers with read_committed. The fixed time lets a repetition find its record, and no coordinator adds an outcome to it.
+     */
+    private static CompletableFuture<Void> abortOpenTransactions(OperationContext context, CreateTopic topic) {
+        if (!RemovedRecordsId.matches(topic.id())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return context.submit(new RecordUnknownTopics(List.of(new UnknownTopic(topic.id(), topic.name())), 0))
+                .thenCompose(_ ->
+                        context.submit(new RecordTransactionOutcome(topic.id(), 0, TransactionOutcome.ABORT_OTHERS)));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.pcollections.PMap;
 
@@ -23,7 +24,16 @@ public record Deletion(
      * @param version transaction version (KIP-890). From 2 on, the marker has a higher producer epoch than the records
      */
     public record TransactionOutcome(
-            long producerId, short producerEpoch, boolean commit, int coordinatorEpoch, short version) {}
+            long producerId, short producerEpoch, boolean commit, int coordinatorEpoch, short version) {
+        /** Stands for the outcome of each transaction that has none of its own. */
+        public static final TransactionOutcome ABORT_OTHERS =
+                new TransactionOutcome(-1, (short) 0, false, 0, (short) 0);
+    }
+
+    public Optional<TransactionOutcome> outcomeOf(long producerId) {
+        return Optional.ofNullable(
+                transactions.getOrDefault(producerId, transactions.get(TransactionOutcome.ABORT_OTHERS.producerId())));
+    }
 
     public boolean awaitsAdoption() {
         return lastLeaderEpoch == UNKNOWN_EPOCH;

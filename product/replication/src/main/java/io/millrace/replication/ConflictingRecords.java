@@ -3,6 +3,7 @@ package io.millrace.replication;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ElectionSettings;
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.protocol.RemovedRecordsId;
 import io.millrace.replication.follower.RecordKeeper;
 import io.millrace.storage.AppendOutcome;
 import io.millrace.storage.LogAppend;
@@ -11,8 +12,6 @@ import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.PartitionLog;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -33,36 +32,52 @@ record ConflictingRecords(int brokerId, LogStore logs, UnknownLogs unknown, Supp
         implements RecordKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(ConflictingRecords.class);
 
+    /** The id follows from the records, so that a repetition continues the same copy. */
     @Override
     public CompletableFuture<Void> keep(PartitionLog log, long offset, Reason reason) {
         TopicIdPartition id = log.partition();
-        long from = Math.max(offset, log.localStartOffset());
-        long end = log.end().offset();
         boolean mayDelete = switch (reason) {
             case CONFLICT -> ElectionSettings.of(images.get(), id.topic()).uncleanElections();
             case OUTDATED -> hasTwoOtherCopies(id);
-            case REWIND -> false;
         };
-        if (from >= end || mayDelete) {
+        long from = Math.max(offset, log.localStartOffset());
+        return mayDelete
+                ? CompletableFuture.completedFuture(null)
+                : keep(
+                        log,
+                        offset,
+                        RemovedRecordsId.of(id + " " + from + " " + log.end().offset() + " " + log.latestEpoch()),
+                        reason == Reason.CONFLICT ? "the leader lacks" : "fewer than two other replicas can replace");
+    }
+
+    /**
+     * Keeps what a standby's rewind or forced promotion removes. All replicas use the same id, also one that was behind, so that the adoption
+     * takes the longest copy.
+     */
+    CompletableFuture<Void> keepRewound(PartitionLog log, long offset, int rewindEpoch) {
+        return keep(
+                log,
+                offset,
+                RemovedRecordsId.of(log.partition() + " " + offset + " rewind " + rewindEpoch),
+                "a change of the standby removes");
+    }
+
+    private CompletableFuture<Void> keep(PartitionLog log, long offset, Uuid copyId, String cause) {
+        TopicIdPartition id = log.partition();
+        long from = Math.max(offset, log.localStartOffset());
+        long end = log.end().offset();
+        if (from >= end) {
             return CompletableFuture.completedFuture(null);
         }
-        // The id follows from the records, so that a repetition continues the same copy.
-        UUID hash = UUID.nameUUIDFromBytes(
-                (id + " " + from + " " + end + " " + log.latestEpoch()).getBytes(StandardCharsets.UTF_8));
-        Uuid copyId = new Uuid(hash.getMostSignificantBits() >>> 1, hash.getLeastSignificantBits());
         return unknown.create(new TopicIdPartition(copyId, 0, id.topic()))
-                .thenCompose(copy -> SplitTransactions.find(logs.repairs(), id, log.localStartOffset(), from, end)
+                .thenCompose(copy -> SplitTransactions.find(logs.repairs(), log, from, end)
                         .thenCompose(split -> copy(
                                 id, split, Math.max(split.start(), copy.end().offset()), end, copy)))
                 .whenComplete((_, failure) -> LOG.atLevel(levelOf(id, failure))
                         .log(
                                 "{}: {} the committed records of this replica at offsets {} to {}. {}",
                                 id.topicPartition(),
-                                switch (reason) {
-                                    case CONFLICT -> "the leader lacks";
-                                    case OUTDATED -> "fewer than two other replicas can replace";
-                                    case REWIND -> "a change of the standby removes";
-                                },
+                                cause,
                                 from,
                                 end - 1,
                                 failure == null

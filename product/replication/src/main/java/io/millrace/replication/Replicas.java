@@ -47,7 +47,7 @@ public final class Replicas implements MetadataLog.ImageListener {
     private final TopicSettingsSource settingsSource;
     private final DeletedTopicLogs deletedTopicLogs;
     private final UnknownLogs unknownLogs;
-    private final RecordKeeper keeper;
+    private final ConflictingRecords keeper;
     private final Map<String, TopicReplicas> byName = new ConcurrentHashMap<>();
     private final Map<Uuid, TopicReplicas> byId = new ConcurrentHashMap<>();
     private volatile ClusterImage latest = ClusterImage.EMPTY;
@@ -277,7 +277,10 @@ public final class Replicas implements MetadataLog.ImageListener {
             return null;
         }
         TopicIdPartition id = new TopicIdPartition(topic.id(), index, topic.name());
-        var role = new CopyRole(settings.mark(), (log, offset) -> keeper.keep(log, offset, RecordKeeper.Reason.REWIND));
+        var role = new CopyRole(
+                settings.mark(),
+                (log, offset) ->
+                        keeper.keepRewound(log, offset, settings.mark().rewind().leaderEpoch()));
         Partition partition = new Partition(
                 id, logs, new LeaderAndEpoch(brokerId, image), settings.ofPartition(latest, topic.id(), index), role);
         boolean isNew = image.leaderEpoch() == 0 && image.inSync().contains(brokerId);

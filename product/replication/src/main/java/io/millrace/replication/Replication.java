@@ -75,6 +75,7 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
     private final IsrUpdates isrUpdates;
     private final ReplicaFetchers fetchers;
     private final FollowerReads followerReads;
+    private final ReturnedBrokers returned;
     private final DamageRepairs repairs;
     private final LogRestarts restarts;
     private final LogComparisons comparisons;
@@ -114,6 +115,7 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
         this.comparisons = new LogComparisons(environment, isrUpdates, repairs.events(), config.comparisonTimeoutMs());
         this.restarts = new LogRestarts(() -> remote, environment.scheduler(), environment.nanoTime());
         this.followerReads = new FollowerReads(environment.leaders(), environment.nanoTime());
+        this.returned = new ReturnedBrokers(replicas.brokerId());
         this.fetchers = newFetchers(followerReads, config);
     }
 
@@ -183,6 +185,7 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
 
     @Override
     public void changed(ClusterImage before, ClusterImage after, ImageDelta delta) {
+        returned.changed(before, after, environment.nanoTime().getAsLong());
         image = after;
         replicas.attach(services);
         Set<Integer> demotedBefore = demoted;
@@ -369,9 +372,10 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
      *
      * @param rack the consumer's; empty if the request has none
      * @param fetchOffset the offset from which the replica must have the records
+     * @param findsBrokers whether the consumer refreshes its metadata when it is sent to a broker that it does not know
      * @return a broker id or {@link #THIS_REPLICA}
      */
-    public int preferredReplica(Partition partition, String rack, long fetchOffset) {
+    public int preferredReplica(Partition partition, String rack, long fetchOffset, boolean findsBrokers) {
         if (partition.leader() != replicas.brokerId()) {
             followerReads.read();
         }
@@ -380,6 +384,9 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
         }
         return partition.followersWith(fetchOffset).stream()
                 .filter(follower -> isInRack(rack, follower) && hasFetchedRecently(follower))
+                .filter(follower -> findsBrokers
+                        || returned.isKnownToConsumers(
+                                follower, partition.id(), environment.nanoTime().getAsLong()))
                 .findFirst()
                 .orElse(THIS_REPLICA);
     }

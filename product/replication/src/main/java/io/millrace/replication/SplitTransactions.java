@@ -1,9 +1,9 @@
 package io.millrace.replication;
 
 import io.millrace.protocol.RecordBatchFormat;
-import io.millrace.protocol.TransactionMarker;
 import io.millrace.storage.LogCopy;
 import io.millrace.storage.LogRepairs;
+import io.millrace.storage.PartitionLog;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,8 +16,9 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * The transactions that a truncation splits: they have records before its offset, and their commit marker behind it. The log that remains
- * aborts them, so the copy of the removed part needs their earlier records too. No index has the start of a committed transaction.
+ * The transactions that a truncation splits: they have records before its offset, and no marker there. The log that remains aborts them, so the
+ * copy of the removed part needs their earlier records too. Their outcome does not count, so that the copy of a replica that was behind is a
+ * prefix of the others. No index has the start of a committed transaction.
  */
 final class SplitTransactions {
     private static final long FIRST_WINDOW = 1_024;
@@ -39,25 +40,30 @@ final class SplitTransactions {
     }
 
     /** Reads the part from the offset to the end, and goes back from the offset only as far as it must. */
-    static CompletableFuture<SplitTransactions> find(
-            LogRepairs logs, TopicIdPartition id, long logStart, long offset, long end) {
-        var split = new SplitTransactions(logs, id, offset);
+    static CompletableFuture<SplitTransactions> find(LogRepairs logs, PartitionLog log, long offset, long end) {
+        var split = new SplitTransactions(logs, log.partition(), offset);
+        long logStart = log.localStartOffset();
+        if (offset <= logStart) {
+            return CompletableFuture.completedFuture(split);
+        }
         Set<Long> decided = new HashSet<>();
-        return (offset > logStart
-                        ? split.scan(offset, end, batch -> split.noteLater(batch, decided))
-                        : CompletableFuture.<Void>completedFuture(null))
+        return split.scan(offset, end, batch -> split.noteLater(batch, decided))
                 .thenCompose(_ -> split.searchBack(logStart, offset, FIRST_WINDOW))
-                .thenApply(_ -> split);
+                .thenCompose(_ -> log.producers())
+                .thenApply(producers -> {
+                    producers.stream()
+                            .filter(each -> each.transactionStart() >= 0 && each.transactionStart() < offset)
+                            .forEach(open ->
+                                    split.starts.put(open.producerId(), Math.max(logStart, open.transactionStart())));
+                    return split;
+                });
     }
 
     /** Only a producer's first transaction behind the offset can have begun before it. */
     private void noteLater(ByteBuffer batch, Set<Long> decided) {
         long producerId = RecordBatchFormat.producerId(batch, 0);
         if (isBoundary(batch) && decided.add(producerId) && RecordBatchFormat.isControl(batch, 0)) {
-            TransactionMarker marker = TransactionMarker.read(batch, 0);
-            if (marker != null && marker.commit()) {
-                searched.add(producerId);
-            }
+            searched.add(producerId);
         }
     }
 

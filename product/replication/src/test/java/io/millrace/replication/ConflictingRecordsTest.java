@@ -7,7 +7,10 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
+import io.millrace.protocol.RemovedRecordsId;
 import io.millrace.replication.follower.RecordKeeper;
 import io.millrace.replication.validation.TestBatches;
 import io.millrace.storage.AppendOutcome;
@@ -20,9 +23,14 @@ import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.store.LogDirectories;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -69,7 +77,7 @@ class ConflictingRecordsTest {
 
     /** Producers 1 and 2 commit behind the truncation. Producer 3 aborts there, and producer 4 begins there. */
     @Test
-    void keepsTheEarlierRecordsOfATransactionThatCommitsInTheRemovedPart(@TempDir Path directory) throws Exception {
+    void keepsTheEarlierRecordsOfATransactionThatEndsInTheRemovedPart(@TempDir Path directory) throws Exception {
         try (LogStore logs = LogDirectories.open(LogStoreConfig.of(directory.resolve("data")), PreviousLogDirs.NONE)) {
             PartitionLog log = logs.open(ID, LogConfig.DEFAULTS).join();
             write(log, 1, 0, "committed earlier");
@@ -85,19 +93,51 @@ class ConflictingRecordsTest {
             end(log, 2, ControlRecordType.COMMIT);
             end(log, 3, ControlRecordType.ABORT);
             end(log, 4, ControlRecordType.COMMIT);
-            var unknown = new UnknownLogs(logs, new DeletedTopicLogs(BROKER, logs));
-            var keeper = new ConflictingRecords(
-                    BROKER, logs, unknown, new ModelMetadata(new VirtualTime(), new Random(0)).new View()::image);
 
             for (int attempt = 0; attempt < 2; attempt++) {
-                keeper.keep(log, truncation, RecordKeeper.Reason.REWIND).join();
+                keeper(logs).keepRewound(log, truncation, 1).join();
             }
 
-            assertThat(logs.stored().stream().filter(each -> !each.equals(ID)))
-                    .singleElement()
-                    .satisfies(copy -> assertThat(values(logs, logs.opened(copy).orElseThrow()))
-                            .containsExactly("first half", "without a later record", "second half", "later"));
+            assertThat(values(logs, copy(logs)))
+                    .containsExactly("first half", "without a later record", "aborted", "second half", "later");
         }
+    }
+
+    @Test
+    void copyOfAReplicaThatWasBehindHasTheSameIdAndIsAPrefix(@TempDir Path directory) throws Exception {
+        Map<Boolean, List<String>> values = new HashMap<>();
+        Set<TopicIdPartition> ids = new HashSet<>();
+        for (boolean isBehind : List.of(true, false)) {
+            try (LogStore logs = LogDirectories.open(
+                    LogStoreConfig.of(directory.resolve("data-" + isBehind)), PreviousLogDirs.NONE)) {
+                PartitionLog log = logs.open(ID, LogConfig.DEFAULTS).join();
+                write(log, 1, 0, "first half");
+                write(log, 2, 0, "later");
+                if (!isBehind) {
+                    write(log, 1, 1, "second half");
+                    end(log, 1, ControlRecordType.COMMIT);
+                }
+                keeper(logs).keepRewound(log, 1, 1).join();
+                ids.add(copy(logs).partition());
+                values.put(isBehind, values(logs, copy(logs)));
+            }
+        }
+
+        assertThat(ids).singleElement().matches(id -> RemovedRecordsId.matches(id.topicId()));
+        assertThat(values.get(true)).containsExactly("first half", "later");
+        assertThat(values.get(false)).containsExactly("first half", "later", "second half");
+        assertThat(Stream.generate(Uuid::randomUuid).limit(1_000)).noneMatch(RemovedRecordsId::matches);
+    }
+
+    private static ConflictingRecords keeper(LogStore logs) {
+        var unknown = new UnknownLogs(logs, new DeletedTopicLogs(BROKER, logs));
+        return new ConflictingRecords(
+                BROKER, logs, unknown, new ModelMetadata(new VirtualTime(), new Random(0)).new View()::image);
+    }
+
+    private static PartitionLog copy(LogStore logs) {
+        return logs.opened(Iterables.getOnlyElement(Sets.difference(logs.stored(), Set.of(ID))))
+                .orElseThrow();
     }
 
     private static void write(PartitionLog log, long producerId, int sequence, String value) {

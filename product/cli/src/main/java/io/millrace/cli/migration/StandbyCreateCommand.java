@@ -252,7 +252,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
             surplus.forEach((topic, records) ->
                     err().println("Records that only this cluster has in " + topic + ": " + records));
             err().println(
-                            "The numbers include the markers of transactions. The brokers keep the records as unknown logs, one for each partition. 'millrace topic unknown' names them, and 'millrace topic adopt ID --as NAME' makes a topic of each."
+                            "The numbers include the markers of transactions. The brokers keep the records as unknown logs, one for each partition. That of a compacted topic also has the records that both clusters have. 'millrace topic unknown' names them, and 'millrace topic adopt ID --as NAME' makes a topic of each."
                                     + " Records in tiered storage cannot be put aside: such a topic keeps them and stops, and 'millrace standby status' names it.");
             err().flush();
         }

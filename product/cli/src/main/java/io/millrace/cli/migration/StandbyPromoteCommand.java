@@ -171,7 +171,8 @@ final class StandbyPromoteCommand extends StandbySubcommand {
             return "It has left the pair, and " + before.primaryAddress() + " goes on as it is.";
         }
         if (isForced) {
-            return "Its copies are now ordinary topics, which it keeps. When the old primary returns, run this there:\n"
+            return "Its copies are now ordinary topics, which it keeps. If the promotion has removed records of incomplete transactions, 'millrace topic unknown' lists them."
+                    + " When the old primary returns, run this there:\n"
                     + "  millrace standby create --from THIS-CLUSTER --rewind" + options(before.selection());
         }
         return before.primaryAddress()

@@ -1,5 +1,6 @@
 package io.millrace.migration.cluster;
 
+import io.millrace.api.standby.DescribeReadOnlyCall;
 import io.millrace.client.RequestRetries;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.records.BatchCounts;
@@ -82,20 +83,33 @@ public final class ClusterCopy {
      * @param configs as for {@link #copyQueues}
      */
     public void copy(ClusterSnapshot snapshot, Map<ConfigResource, Map<String, String>> configs) {
-        copyTopics(
-                snapshot,
-                existing -> resume(
-                        snapshot,
-                        target.offsets(
-                                existing.stream()
-                                        .filter(each -> !partitions.containsKey(each))
-                                        .toList(),
-                                OffsetSpec.latest())));
+        copyTopics(snapshot, existing -> {
+            List<TopicPartition> unchecked = existing.stream()
+                    .filter(each -> !partitions.containsKey(each))
+                    .toList();
+            unchecked.stream().map(TopicPartition::topic).distinct().forEach(this::stopIfReadOnly);
+            resume(snapshot, target.offsets(unchecked, OffsetSpec.latest()));
+        });
         copyQueues(running(snapshot), configs);
         copyRecords(running(snapshot));
         copyStartOffsets(running(snapshot).ranges());
         copyGroupsAndPolicies(running(snapshot));
         copyConnectors(snapshot);
+    }
+
+    /** This comes before the comparison, whose advice would be to delete what may be the last copy of a lost primary. */
+    private void stopIfReadOnly(String topic) {
+        if (target.admin()
+                .find(DescribeReadOnlyCall.TYPE, new DescribeReadOnlyCall.Request(topic, ""))
+                .filter(DescribeReadOnlyCall.Result::isReadOnly)
+                .isPresent()) {
+            stopped.stop(
+                    topic,
+                    "Topic " + topic
+                            + " is read-only in the target, because another cluster is its primary. Copy it into that cluster,"
+                            + " or leave it out with --exclude " + topic
+                            + ". If the primary is lost, see 'millrace standby status'.");
+        }
     }
 
     /** Lets the connectors of a snapshot arrive stopped, so that a trial does not write to the systems of the original. Call it before any copy. */

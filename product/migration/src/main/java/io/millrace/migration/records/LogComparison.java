@@ -30,7 +30,7 @@ public final class LogComparison {
 
     public static MigrationException differs(TopicPartition partition, String reason) {
         return MigrationException.ofTopic(partition + " in the target is not a copy of the source: " + reason
-                + ". If its producers have moved already, or if the source has lost records, keep it, and leave it out with --exclude "
+                + ". If its producers have moved already, if a standby has copied it, or if the source has lost records, keep it, and leave it out with --exclude "
                 + partition.topic() + ". Otherwise delete it in the target to copy it again.");
     }
 
@@ -49,24 +49,25 @@ public final class LogComparison {
         return compare(range, progress, true);
     }
 
-    private long compare(PartitionRange range, BatchProgress progress, boolean withDeletions) {
+    private long compare(PartitionRange range, BatchProgress progress, boolean isComplete) {
         onlyInSource = false;
         onlyInTarget = false;
-        long equal = compareBatches(range, progress);
-        if (range.compacted() && (onlyInSource || (onlyInTarget && withDeletions))) {
-            new LatestRecords(source, target, range, progress, LatestRecords.KEYS_MAX).check(withDeletions);
+        long equal = compareBatches(range, progress, isComplete);
+        if (range.compacted() && (onlyInSource || (onlyInTarget && isComplete))) {
+            new LatestRecords(source, target, range, progress, LatestRecords.KEYS_MAX).check(isComplete);
         }
         return equal;
     }
 
-    private long compareBatches(PartitionRange range, BatchProgress progress) {
+    private long compareBatches(PartitionRange range, BatchProgress progress, boolean isComplete) {
         var originals = new Side(source, range, (offsets, batches) -> {
             if (!source.keepsProducerIds()) {
                 batches.forEach(RawBatches::mapProducerId);
             }
             progress.advanced(offsets, batches);
         });
-        var copies = new Side(target, range, (_, batches) -> batches.forEach(batch -> requireImported(range, batch)));
+        var copies = new Side(
+                target, range, (_, batches) -> batches.forEach(batch -> checkProducer(range, batch, isComplete)));
         long equal = 0;
         while (originals.hasNext() || copies.hasNext()) {
             if (!copies.hasNext() || (originals.hasNext() && originals.end() <= copies.base())) {
@@ -85,10 +86,16 @@ public final class LogComparison {
         return equal;
     }
 
-    private void requireImported(PartitionRange range, ByteBuffer batch) {
+    /** A standby keeps producer ids. No import may continue its batches, but a complete comparison can find them equal. */
+    private void checkProducer(PartitionRange range, ByteBuffer batch, boolean isComplete) {
         long producerId = RecordBatchFormat.producerId(batch, 0);
         if (producerId >= 0 && !RecordImport.isImported(producerId) && !source.keepsProducerIds()) {
-            throw differs(range.partition(), "a producer has written to it at offset " + RawBatches.baseOffset(batch));
+            if (!isComplete) {
+                throw differs(
+                        range.partition(),
+                        "a producer or a standby has written to it at offset " + RawBatches.baseOffset(batch));
+            }
+            RawBatches.mapProducerId(batch);
         }
     }
 

@@ -10,10 +10,7 @@ public interface RecordKeeper {
         /** The leader lacks them. */
         CONFLICT,
         /** The follower fetches an {@link OutdatedLog} again. */
-        OUTDATED,
-
-        /** The topic becomes a copy of one that lacks them, or a forced promotion removes them. */
-        REWIND
+        OUTDATED
     }
 
     /** Completes when the log may be truncated to the offset. */

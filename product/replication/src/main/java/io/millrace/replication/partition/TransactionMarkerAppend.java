@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +55,7 @@ final class TransactionMarkerAppend extends PartitionAppend {
             List<Deletion> deletions, LogProducer producer, int leaderEpoch) {
         return deletions.stream()
                 .filter(deletion -> leaderEpoch <= deletion.lastLeaderEpoch())
-                .flatMap(deletion -> Stream.ofNullable(deletion.transactions().get(producer.producerId())))
+                .flatMap(deletion -> deletion.outcomeOf(producer.producerId()).stream())
                 .findFirst();
     }
 

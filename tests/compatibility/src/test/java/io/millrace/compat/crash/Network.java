@@ -95,7 +95,7 @@ public final class Network implements AutoCloseable {
     }
 
     /** Undoes {@link #disconnect}. */
-    void connect(int from, int to) {
+    public void connect(int from, int to) {
         if (from != to) {
             setNeighbour(from, to, macAddress(to));
         }

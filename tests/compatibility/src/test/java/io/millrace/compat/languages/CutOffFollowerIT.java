@@ -103,6 +103,15 @@ final class CutOffFollowerIT {
 
             writeAndRead(cluster, "from the leader", java, members);
             assertThat(bytesFromLeader(network)).isGreaterThan(bytesBefore);
+
+            for (int broker : lost) {
+                network.connect(broker, FOLLOWER);
+                network.connect(FOLLOWER, broker);
+            }
+            cluster.awaitInSync(TOPIC);
+            // The fetch that brings the first record may have begun before the follower was back.
+            writeAndRead(cluster, "after the return", java, members);
+            writeAndRead(cluster, "last", java, members);
         }
     }
 

@@ -51,10 +51,16 @@ class StandbyCleanupIT {
             for (int i = 0; i < 20; i++) {
                 commit(producer, "key", "later");
             }
+            var open = primary.clients().producer(Map.of("transactional.id", "open"));
+            open.initTransactions();
+            open.beginTransaction();
+            assertThat(open.send(new ProducerRecord<>("table", "key", "open"))).succeedsWithin(Region.LIMIT);
+            open.close(Duration.ZERO);
+            commit(producer, "key", "behind the open one");
             Awaitility.await()
                     .atMost(Region.LIMIT)
                     .untilAsserted(() ->
-                            assertThat(standby.status().path("atRisk").asLong()).isGreaterThanOrEqualTo(39));
+                            assertThat(standby.status().path("atRisk").asLong()).isGreaterThanOrEqualTo(42));
             awaitCompaction(standby, "own");
             primary.kill();
             var partition = new TopicPartition("table", 0);
@@ -68,6 +74,13 @@ class StandbyCleanupIT {
                     .singleElement()
                     .matches(committed -> committed.offset() <= 3);
             assertThat(standby.read("table")).startsWith("kept");
+            standby.millrace("topic", "adopt", "table", "--as", "removed").assertSucceeded();
+            Awaitility.await()
+                    .atMost(Region.LIMIT)
+                    .untilAsserted(() -> assertThat(standby.clients().readCommitted("removed", 1))
+                            .extracting(ConsumerRecord::value)
+                            .hasSize(21)
+                            .endsWith("later", "behind the open one"));
         }
     }
 

@@ -93,12 +93,39 @@ class StandbyNamesIT {
             standby.millrace("topic", "create", "local.events").assertSucceeded();
             standby.millrace("restore", backup, "--topic", "local.saved").assertSucceeded();
             assertThat(standby.read("local.saved")).containsExactly("b");
+            assertThat(standby.millrace("restore", backup, "--topic", "orders")
+                            .assertFailed()
+                            .err())
+                    .contains("orders is read-only in the target")
+                    .doesNotContain("delete it");
 
             assertThat(standby.follow(primary, "--exclude", "other").err())
                     .contains("the link does not leave them out: local.events, local.saved.");
             assertThat(standby.millrace("topic", "list").assertSucceeded().out())
                     .contains("local.events")
                     .doesNotContain("later", "dlq.trial");
+        }
+    }
+
+    @Test
+    void restoreContinuesAndVerifiesAPromotedCopyThatHasTheIdsOfProducers(@TempDir Path directory) {
+        try (var primary = Region.single("verified-primary");
+                var standby = Region.single("verified-standby");
+                var plain = primary.clients().producer(Map.of("enable.idempotence", "false"))) {
+            primary.write("orders", List.of("a"));
+            assertThat(plain.send(new ProducerRecord<>("orders", "b"))).succeedsWithin(Region.LIMIT);
+            standby.follow(primary);
+            standby.awaitCut();
+            standby.millrace("standby", "promote", "--force", "--detach").assertSucceeded();
+            primary.write("orders", List.of("c"));
+            String backup = directory.resolve("backup").toString();
+            primary.millrace("backup", backup).assertSucceeded();
+
+            assertThat(standby.millrace("restore", backup, "--verify")
+                            .assertSucceeded()
+                            .out())
+                    .contains("3 are equal");
+            assertThat(standby.read("orders")).containsExactly("a", "b", "c");
         }
     }
 

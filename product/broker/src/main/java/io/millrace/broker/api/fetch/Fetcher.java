@@ -32,8 +32,12 @@ sealed interface Fetcher {
                 };
     }
 
-    /** @param rack empty if unknown */
-    record Consumer(IsolationLevel level, boolean canReadFromFollowers, String rack) implements Fetcher {
+    /**
+     * @param rack empty if unknown
+     * @param findsBrokers whether it can be sent to a broker that its metadata lacks. KafkaJS cannot, and uses the first version with a rack
+     */
+    record Consumer(IsolationLevel level, boolean canReadFromFollowers, String rack, boolean findsBrokers)
+            implements Fetcher {
         @Override
         public FetchIsolation isolation() {
             return FetchIsolation.of(level);
@@ -68,6 +72,9 @@ sealed interface Fetcher {
                             : -1);
         }
         return new Consumer(
-                IsolationLevel.forId(request.isolationLevel()), version >= FIRST_VERSION_WITH_RACK, request.rackId());
+                IsolationLevel.forId(request.isolationLevel()),
+                version >= FIRST_VERSION_WITH_RACK,
+                request.rackId(),
+                version > FIRST_VERSION_WITH_RACK);
     }
 }

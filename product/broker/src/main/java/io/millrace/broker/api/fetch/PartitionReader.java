@@ -199,7 +199,8 @@ record PartitionReader(Replication replication, Supplier<ClusterImage> image, in
             Consumer consumer,
             Limits limits,
             FetchDownloads downloads) {
-        int preferredReplica = replication.preferredReplica(partition, consumer.rack(), requested.fetchOffset());
+        int preferredReplica = replication.preferredReplica(
+                partition, consumer.rack(), requested.fetchOffset(), consumer.findsBrokers());
         PartitionData result = dataWithoutRecords(partition, log, requested);
         if (preferredReplica >= 0) {
             return new PartitionRead(result.setPreferredReadReplica(preferredReplica));

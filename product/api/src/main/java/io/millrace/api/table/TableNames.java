@@ -11,6 +11,9 @@ public final class TableNames {
     /** The base of the REST catalogue, on the ports of the HTTP API. */
     public static final String CATALOG_PATH = "/v1/iceberg";
 
+    /** The metadata of the offsets of a table's {@link #group}. It tells them from those of an application's group of that name. */
+    public static final String OFFSET_MARK = "millrace-table/1";
+
     private static final Pattern VALID = Pattern.compile("\\w[\\w.-]{0,199}");
 
     private TableNames() {}

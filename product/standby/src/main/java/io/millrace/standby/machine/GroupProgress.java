@@ -1,6 +1,7 @@
 package io.millrace.standby.machine;
 
 import com.google.common.collect.Maps;
+import io.millrace.api.table.TableNames;
 import io.millrace.coordinator.share.StateBatch;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,7 +15,7 @@ import org.apache.kafka.common.TopicPartition;
 public record GroupProgress(String name, boolean isShare, Map<TopicPartition, Position> positions) {
     /** @param finished the jobs behind the offset that are acknowledged or archived, in their order */
     public record Position(long offset, String metadata, List<StateBatch> finished) {
-        /** Forgets the offsets from an end on, which can get other records. */
+        /** Forgets the offsets from an end on, which can get other records. The metadata describes the old offset, unless it marks the group of a table. */
         Position before(long end) {
             long start = Math.min(offset, end);
             List<StateBatch> kept = new ArrayList<>();
@@ -25,7 +26,8 @@ public record GroupProgress(String name, boolean isShare, Map<TopicPartition, Po
                     StateBatch.append(kept, new StateBatch(first, last, batch.deliveryState(), batch.deliveryCount()));
                 }
             }
-            return new Position(start, start == offset ? metadata : "", kept);
+            return new Position(
+                    start, start == offset || metadata.equals(TableNames.OFFSET_MARK) ? metadata : "", kept);
         }
     }
 

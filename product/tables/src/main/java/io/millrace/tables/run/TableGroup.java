@@ -11,10 +11,8 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /** The consumer group that shows the lag of a table. Its offsets carry a mark, which tells it from an application's group of that name. */
 public record TableGroup(Admin admin, String table) {
-    private static final String MARK = "millrace-table/1";
-
     static OffsetAndMetadata offset(long next) {
-        return new OffsetAndMetadata(next, MARK);
+        return new OffsetAndMetadata(next, TableNames.OFFSET_MARK);
     }
 
     /** @throws TableException if the writer would overwrite the offsets of an application */
@@ -48,7 +46,7 @@ public record TableGroup(Admin admin, String table) {
             return hasMembers
                     || new OffsetReader(admin)
                             .committed(name()).values().stream()
-                                    .anyMatch(offset -> !offset.metadata().equals(MARK));
+                                    .anyMatch(offset -> !offset.metadata().equals(TableNames.OFFSET_MARK));
         } catch (GroupIdNotFoundException absent) {
             return false;
         }

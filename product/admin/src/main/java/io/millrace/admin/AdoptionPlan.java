@@ -43,6 +43,11 @@ record AdoptionPlan(ClusterImage image, TopicDefaults defaults) {
         Uuid id = Uuid.fromString(any.topicId());
         String name = newName.isEmpty() ? any.topic() : newName;
         int firstNew = image.topic(id).map(topic -> topic.partitions().size()).orElse(0);
+        if (logs.stream().allMatch(log -> log.partition() < firstNew)) {
+            throw new InvalidPartitionsException(
+                    "Topic " + any.topic()
+                            + " has other logs for these partitions. Read the unknown ones with 'millrace log dump PATH', or discard them.");
+        }
         if (!name.equals(any.topic())
                 && (firstNew > 0 || InternalTopics.isReserved(name) || InternalTopics.isSchemas(id))) {
             throw new InvalidRequestException(
@@ -56,7 +61,7 @@ record AdoptionPlan(ClusterImage image, TopicDefaults defaults) {
                         Collectors.mapping(UnknownLogRow::broker, Collectors.toList())));
         int needed = copies.lastKey() + 1;
         int count = partitions > 0 ? partitions : Math.max(needed, configuredPartitions(name));
-        requireValid(name, firstNew, needed, count);
+        requireValid(firstNew, needed, count);
         List<List<Integer>> assignment = IntStream.range(firstNew, count)
                 .mapToObj(index -> copies.getOrDefault(index, copies.lastEntry().getValue()))
                 .toList();
@@ -75,12 +80,7 @@ record AdoptionPlan(ClusterImage image, TopicDefaults defaults) {
                 : lastId + Math.min(SKIPPED_PRODUCER_IDS, (RecordImport.FIRST_PRODUCER_ID - lastId) / 2) + 1;
     }
 
-    private void requireValid(String name, int firstNew, int needed, int count) {
-        if (needed <= firstNew) {
-            throw new InvalidPartitionsException(
-                    "Topic " + name
-                            + " has other logs for these partitions. Read the unknown ones with 'millrace log dump PATH', or discard them.");
-        }
+    private void requireValid(int firstNew, int needed, int count) {
         if (count < needed) {
             throw new InvalidPartitionsException(
                     "The logs need at least " + needed + " partitions, not " + count + '.');

@@ -8,7 +8,11 @@ import io.millrace.server.BrokerServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -86,6 +90,27 @@ class TableFailoverTest {
         west.run(create);
         assertThat(east.run(ExitCode.FAILED, create)).contains("has taken over the files");
         assertThat(rows(west)).contains("[1,2,4]");
+    }
+
+    @Test
+    void stopsAfterAForcedFailoverThatHasLostOnlyAbortedRecordsThatItHasPassed() throws IOException {
+        west.run("standby promote --force --detach --yes");
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", InProcessCommands.address(eastBroker), "transactional.id", "aborting");
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            assertThat(producer.send(new ProducerRecord<>("orders", "{}"))).succeedsWithin(Duration.ofMinutes(1));
+            producer.abortTransaction();
+        }
+        eventually(() -> {
+            east.run(create);
+            assertThat(east.run("group describe orders-table --json")).contains("\"committed\":4");
+        });
+        for (int number = 3; number <= 5; number++) {
+            produce(west, number);
+        }
+        assertThat(west.run(ExitCode.FAILED, create)).contains("a forced failover has lost the table's last records");
     }
 
     @Test

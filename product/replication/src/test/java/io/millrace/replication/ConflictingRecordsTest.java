@@ -7,8 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import com.google.common.collect.Iterables;
-import com.google.common.collect.Sets;
+import com.google.common.collect.MoreCollectors;
 import com.google.common.collect.Streams;
 import io.millrace.protocol.RemovedRecordsId;
 import io.millrace.replication.follower.RecordKeeper;
@@ -136,7 +135,8 @@ class ConflictingRecordsTest {
     }
 
     private static PartitionLog copy(LogStore logs) {
-        return logs.opened(Iterables.getOnlyElement(Sets.difference(logs.stored(), Set.of(ID))))
+        return logs.opened(
+                        logs.stored().stream().filter(each -> !each.equals(ID)).collect(MoreCollectors.onlyElement()))
                 .orElseThrow();
     }
 

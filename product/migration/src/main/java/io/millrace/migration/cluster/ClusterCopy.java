@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -52,6 +53,9 @@ public final class ClusterCopy {
 
     private final Set<String> handledStops = new HashSet<>();
 
+    /** See {@link #keepSettingsExcept}. */
+    private Optional<Set<String>> chosenKeys = Optional.empty();
+
     /** @param sourceId of the cluster; empty if it is not known */
     public ClusterCopy(
             BatchSource source,
@@ -69,9 +73,14 @@ public final class ClusterCopy {
         this.workers = workers;
         this.warnings = warnings;
         PolicyWrites writes = settings.writes().orElseGet(() -> new AdminPolicyWrites(target.admin()));
-        this.policies = new PolicyCopy(target.admin(), writes, settings.passwords(), warnings);
         this.changes = settings.changes().orElseGet(() -> new AdminTopicChanges(target.admin()));
         this.topics = new TopicCopy(target.admin(), changes, settings.replicas(), warnings);
+        this.policies = new PolicyCopy(
+                target.admin(),
+                writes,
+                settings.passwords(),
+                warnings,
+                () -> !changes.ownsSettings() && topics.hasOtherTopics());
         this.groups = new GroupCopy(target.admin(), writes, warnings);
         this.renewal = new OffsetRenewal(target.admin(), writes, warnings);
         this.connectors = new ConnectorCopy(source, target, warnings);
@@ -88,13 +97,37 @@ public final class ClusterCopy {
                     .filter(each -> !partitions.containsKey(each))
                     .toList();
             unchecked.stream().map(TopicPartition::topic).distinct().forEach(this::stopIfReadOnly);
-            resume(snapshot, target.offsets(unchecked, OffsetSpec.latest()));
+            Map<TopicPartition, Long> ends = target.offsets(unchecked, OffsetSpec.latest());
+            resume(snapshot, ends);
+            chosenKeys.ifPresent(keys -> keepPresentState(snapshot, ends, keys));
         });
         copyQueues(running(snapshot), configs);
         copyRecords(running(snapshot));
         copyStartOffsets(running(snapshot).ranges());
         copyGroupsAndPolicies(running(snapshot));
         copyConnectors(snapshot);
+    }
+
+    /**
+     * Says that the source is a backup, which may be older than the target. A topic with records then keeps its settings, because an earlier
+     * retention would delete them. Call it before any copy.
+     *
+     * @param keys those that the user has chosen, which are set in any case
+     */
+    public void keepSettingsExcept(Set<String> keys) {
+        chosenKeys = Optional.of(keys);
+    }
+
+    private void keepPresentState(ClusterSnapshot snapshot, Map<TopicPartition, Long> ends, Set<String> keys) {
+        for (PartitionRange range : snapshot.ranges()) {
+            long end = ends.getOrDefault(range.partition(), 0L);
+            if (end > 0) {
+                topics.keepSettings(range.partition().topic(), keys);
+            }
+            if (end > 0 && end == range.end()) {
+                groups.keepOffsets(range.partition());
+            }
+        }
     }
 
     /** This comes before the comparison, whose advice would be to delete what may be the last copy of a lost primary. */

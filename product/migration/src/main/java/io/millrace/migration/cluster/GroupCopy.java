@@ -5,6 +5,7 @@ import static io.millrace.client.AdminResponses.await;
 import io.millrace.client.Pieces;
 import io.millrace.client.RequestRetries;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +31,7 @@ public final class GroupCopy {
     private final PolicyWrites writes;
     private final TransferWarnings warnings;
     private final Map<String, GroupPositions> copied = new HashMap<>();
+    private final Set<TopicPartition> kept = new HashSet<>();
 
     public GroupCopy(Admin admin, PolicyWrites writes, TransferWarnings warnings) {
         this.admin = admin;
@@ -40,6 +42,11 @@ public final class GroupCopy {
     /** Sets the offsets of a group, also where the target has later ones. Returns false if the target refuses them. */
     public boolean overwrite(GroupPositions group) {
         return RequestRetries.call(() -> tryCommit(group, group::offsets));
+    }
+
+    /** Leaves the offsets that groups have in a partition, because the source has nothing newer than the target there. */
+    void keepOffsets(TopicPartition partition) {
+        kept.add(partition);
     }
 
     void copy(List<GroupPositions> groups) {
@@ -138,6 +145,12 @@ public final class GroupCopy {
                 warnings.add(
                         "Group " + group.group()
                                 + " is further in the target than in the source, and keeps those offsets. 'millrace group reset GROUP --from START' changes them.");
+            } else if (wanted != null && kept.contains(partition) && !(group.share() && present.offset() == 0)) {
+                // A share group at 0 may come from startAtBeginning in a run that was interrupted.
+                changes.remove(partition);
+                warnings.add(
+                        "Group " + group.group()
+                                + " keeps its earlier offsets in the partitions that the target had completely. 'millrace group reset GROUP --from START' changes them.");
             }
         });
         return changes;

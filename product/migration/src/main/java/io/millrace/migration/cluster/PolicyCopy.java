@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
@@ -43,9 +44,17 @@ final class PolicyCopy {
     private final TransferWarnings warnings;
     private final PolicyWrites writes;
     private final PolicyChanges changes;
+    private final BooleanSupplier keepsRetention;
     private ClusterPolicies copied = ClusterPolicies.NONE;
 
-    PolicyCopy(Admin admin, PolicyWrites writes, Map<String, String> passwords, TransferWarnings warnings) {
+    /** @param keepsRetention whether the target has topics that another default would cost records */
+    PolicyCopy(
+            Admin admin,
+            PolicyWrites writes,
+            Map<String, String> passwords,
+            TransferWarnings warnings,
+            BooleanSupplier keepsRetention) {
+        this.keepsRetention = keepsRetention;
         this.admin = admin;
         this.passwords = passwords;
         this.warnings = warnings;
@@ -152,7 +161,9 @@ final class PolicyCopy {
                 return;
             }
             String setting = key + '=' + value + " for " + owner;
-            if (CopiedEntries.isLocalKey(key) || (existing != null && !existing.equals(before.get(key)))) {
+            if (CopiedEntries.isLocalKey(key)
+                    || (CopiedEntries.isDeletingKey(key) && keepsRetention.getAsBoolean())
+                    || (existing != null && !existing.equals(before.get(key)))) {
                 warnings.add("The target keeps its own value instead of " + setting
                         + ". 'millrace config set KEY=VALUE' changes it.");
             } else {

@@ -2,6 +2,7 @@ package io.millrace.migration.cluster;
 
 import static io.millrace.client.AdminResponses.await;
 
+import com.google.common.collect.Maps;
 import io.millrace.client.Pieces;
 import io.millrace.client.RequestRetries;
 import io.millrace.client.ResourceReader;
@@ -48,6 +49,9 @@ final class TopicCopy {
     private final Config defaults;
     private final Map<String, TopicDefinition> copied = new HashMap<>();
     private final Map<String, Uuid> targetIds = new HashMap<>();
+
+    /** By topic that keeps its settings: the keys that are set all the same. */
+    private final Map<String, Set<String>> keptExcept = new HashMap<>();
 
     /** Whether the target accepts these values for a new topic. */
     private final Map<Map<String, String>, Boolean> accepted = new HashMap<>();
@@ -163,6 +167,17 @@ final class TopicCopy {
         copied.put(topic.name(), topic);
     }
 
+    void keepSettings(String topic, Set<String> exceptions) {
+        keptExcept.put(topic, exceptions);
+    }
+
+    /** Whether the target has a topic that the copy has given no settings, and that may so depend on the target's defaults. */
+    boolean hasOtherTopics() {
+        return RequestRetries.call(() -> await(admin.listTopics().names())).stream()
+                .anyMatch(
+                        name -> !name.startsWith("__") && (!copied.containsKey(name) || keptExcept.containsKey(name)));
+    }
+
     /** Stops the topics that have another id on either side than when they were copied. */
     void stopReplaced(List<TopicDefinition> topics, StoppedTopics stopped) {
         Map<String, Uuid> inTarget = copied.isEmpty() ? Map.of() : ClusterIdentity.topicIds(admin);
@@ -227,6 +242,15 @@ final class TopicCopy {
                 values.remove(key);
                 resets.add(key);
             }
+        }
+        Set<String> exceptions = keptExcept.get(topic.name());
+        if (exceptions != null) {
+            Map<String, String> others = Maps.filterKeys(values, key -> !exceptions.contains(key));
+            others.forEach((key, value) -> warnings.add("Topic " + topic.name()
+                    + " has records, so it keeps its own value instead of the saved " + key + '=' + value
+                    + ". 'millrace config set --topic NAME KEY=VALUE' changes it."));
+            others.clear();
+            resets.clear();
         }
         values.putAll(origin);
         List<AlterConfigOp> changes = ResourceWriter.edits(values, resets);

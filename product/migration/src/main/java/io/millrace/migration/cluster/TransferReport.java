@@ -7,12 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /** The result of a migration, backup or restore, as text and as named fields. */
 public final class TransferReport {
     private final List<String> lines = new ArrayList<>();
     private final Map<String, Object> fields = new LinkedHashMap<>();
     private final boolean failed;
+    private final boolean hasStoppedAll;
 
     /** @param verb what was done with the records, such as "Copied" */
     public TransferReport(
@@ -24,6 +26,7 @@ public final class TransferReport {
         List<String> stopped = warnings.stoppedTopics();
         failed =
                 !stopped.isEmpty() || (!allowIncomplete && !warnings.omissions().isEmpty());
+        hasStoppedAll = !stopped.isEmpty() && Set.copyOf(stopped).containsAll(snapshot.topicNames());
         put("topics", snapshot.topics().size());
         put("partitions", snapshot.ranges().size());
         put("groups", snapshot.groups().size());
@@ -71,11 +74,13 @@ public final class TransferReport {
     }
 
     public void addVerification(long records, boolean all) {
-        add(
-                all
-                        ? String.format(
-                                Locale.ROOT, "Verified all records: %,d are equal, at the same offsets.", records)
-                        : "Verified the last batch of each partition. --verify compares all records.");
+        if (hasStoppedAll) {
+            add("Verified nothing, because all topics are left out.");
+        } else if (all) {
+            add(String.format(Locale.ROOT, "Verified all records: %,d are equal, at the same offsets.", records));
+        } else {
+            add("Verified the last batch of each partition. --verify compares all records.");
+        }
         put("verifiedRecords", records);
     }
 

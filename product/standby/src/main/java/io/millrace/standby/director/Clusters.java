@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The connections to the two clusters of a link. Each is opened at its first use. Used by the director's thread. */
+/** The connections to the two clusters of a link. Each is opened at its first use. Used by one thread. */
 final class Clusters implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Clusters.class);
 

@@ -13,6 +13,7 @@ import io.millrace.standby.machine.Moment;
 import io.millrace.standby.machine.StandbyStateMachine;
 import io.millrace.standby.machine.StatusReport;
 import io.millrace.standby.machine.Step;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -29,6 +30,7 @@ public final class Director implements AutoCloseable {
     private final StandbyLink link;
     private final MetadataLog metadata;
     private final Thread thread;
+    private final EndWatch ends;
     private volatile Findings findings;
     private volatile boolean isClosed;
 
@@ -47,6 +49,13 @@ public final class Director implements AutoCloseable {
         this.metadata = metadata;
         this.machine = new StandbyStateMachine(config, link, now(metadata));
         this.findings = machine.findings();
+        var watched = new Clusters(link, metadata, changes);
+        this.ends = new EndWatch(
+                () -> findings,
+                partitions -> StandbyMarks.link(metadata.image()).isEmpty()
+                        ? Map.of()
+                        : new LogSteps(watched).offsets(Step.Side.OWN, Step.Bound.END, partitions),
+                watched::close);
         this.thread = Thread.ofPlatform().daemon().name("standby-director").unstarted(() -> run(queues, changes));
         thread.start();
     }
@@ -60,7 +69,7 @@ public final class Director implements AutoCloseable {
     }
 
     public StandbyStatus status() {
-        return StatusReport.of(now(metadata), findings);
+        return StatusReport.of(now(metadata), ends.latest());
     }
 
     private void run(ShareStateStore queues, CopyChanges changes) {
@@ -113,5 +122,6 @@ public final class Director implements AutoCloseable {
     public void close() {
         isClosed = true;
         thread.interrupt();
+        ends.close();
     }
 }

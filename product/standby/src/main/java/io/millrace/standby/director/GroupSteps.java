@@ -27,15 +27,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
-import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
@@ -118,22 +117,25 @@ final class GroupSteps {
                         read(
                                 reader.requestCommitted(byShare.getOrDefault(false, List.of())),
                                 false,
-                                OffsetAndMetadata::offset),
+                                committed -> new GroupProgress.Position(
+                                        committed.offset(), committed.metadata(), List.of())),
                         read(
                                 reader.requestShareStates(byShare.getOrDefault(true, List.of())),
                                 true,
-                                SharePartitionOffsetInfo::startOffset))
+                                start -> new GroupProgress.Position(start.startOffset(), "", List.of())))
                 .toList();
     }
 
     private static <T> Stream<GroupProgress> read(
-            Map<String, KafkaFuture<Map<TopicPartition, T>>> responses, boolean isShare, ToLongFunction<T> offset) {
+            Map<String, KafkaFuture<Map<TopicPartition, T>>> responses,
+            boolean isShare,
+            Function<T, GroupProgress.Position> position) {
         return responses.entrySet().stream().flatMap(response -> {
             try {
                 Map<TopicPartition, GroupProgress.Position> positions = new HashMap<>();
                 AdminResponses.await(response.getValue()).forEach((partition, state) -> {
-                    if (state != null && offset.applyAsLong(state) >= 0) {
-                        positions.put(partition, new GroupProgress.Position(offset.applyAsLong(state), "", List.of()));
+                    if (state != null && position.apply(state).offset() >= 0) {
+                        positions.put(partition, position.apply(state));
                     }
                 });
                 return Stream.of(new GroupProgress(response.getKey(), isShare, positions));

@@ -34,7 +34,7 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.internals.Topic;
 
-/** Reads the logs of both clusters, and ends their transactions. Used by the director's thread. */
+/** Reads the logs of both clusters, and ends their transactions. Used by one thread. */
 record LogSteps(Clusters clusters) {
     static final int READ_TIMEOUT_MS = 3_000;
 

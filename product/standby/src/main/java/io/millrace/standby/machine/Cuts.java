@@ -68,7 +68,7 @@ final class Cuts {
                 Step.Bound.END,
                 CopyQueries.partitions(CopyQueries.marked(at.image(), CopyMark::isCopy)),
                 ends -> {
-                    at.found.ownEnds = ends;
+                    at.found.measured(ends);
                     return then.get();
                 });
     }

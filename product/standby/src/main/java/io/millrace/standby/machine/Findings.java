@@ -5,6 +5,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.standby.CopyGap;
 import io.millrace.metadata.state.ClusterState;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,10 @@ import org.apache.kafka.common.TopicPartition;
 public final class Findings {
     SavedCut saved = SavedCut.NONE;
     Map<TopicPartition, Long> ownEnds = Map.of();
+
+    /** Counts the measurements of {@link #ownEnds}. */
+    long ownEndsNumber;
+
     Map<TopicPartition, Long> primaryEnds = Map.of();
 
     /** Empty until the topics have been compared with the primary's. The stored rows count until then. */
@@ -57,10 +62,32 @@ public final class Findings {
         return StandbyMarks.storesRoles(image) ? image.state() : unstored;
     }
 
+    public void measured(Map<TopicPartition, Long> ends) {
+        ownEnds = ends;
+        ownEndsNumber++;
+    }
+
+    public long ownEndsNumber() {
+        return ownEndsNumber;
+    }
+
+    public Map<TopicPartition, Long> ownEnds() {
+        return ownEnds;
+    }
+
+    /** Returns a copy for the status. A partition that lacks a later end keeps its own. */
+    public Findings withLaterOwnEnds(Map<TopicPartition, Long> later) {
+        Findings copy = copy();
+        copy.ownEnds = new HashMap<>(ownEnds);
+        copy.ownEnds.putAll(later);
+        return copy;
+    }
+
     Findings copy() {
         var copy = new Findings(succeededMs);
         copy.saved = saved;
         copy.ownEnds = ownEnds;
+        copy.ownEndsNumber = ownEndsNumber;
         copy.primaryEnds = primaryEnds;
         copy.notes = notes;
         copy.stopped = stopped;

@@ -9,7 +9,7 @@ import java.util.Map;
  *
  * @param starts the first offset of each partition
  * @param ends the end of its committed records
- * @param found the marks of the records that the topic has at the table's last offsets
+ * @param found the marks of the last committed records that the topic has from the table's last record up to its next offset
  */
 public record StartRules(
         String topic,
@@ -78,7 +78,7 @@ public record StartRules(
 
     private void requireSameLog(int partition, TableProgress.Mark mark) {
         boolean mayBeDeleted =
-                mark.last() < starts.getOrDefault(partition, 0L) || (isCompacted && !found.containsKey(partition));
+                !found.containsKey(partition) && (mark.last() < starts.getOrDefault(partition, 0L) || isCompacted);
         if (ends.getOrDefault(partition, 0L) < mark.next() || !(mayBeDeleted || hasLastRecord(partition, mark))) {
             throw TableException.stopped(
                     "The table has " + topic + '-' + partition + " up to offset " + (mark.next() - 1)

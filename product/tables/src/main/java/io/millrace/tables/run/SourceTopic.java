@@ -1,6 +1,5 @@
 package io.millrace.tables.run;
 
-import com.google.common.collect.Maps;
 import io.millrace.api.table.TableList;
 import io.millrace.client.AdminResponses;
 import io.millrace.client.ClusterAdmin;
@@ -89,25 +88,26 @@ record SourceTopic(ContinuousClients clients, TableSpec spec) {
         return new SourceBrokers(places);
     }
 
-    /** Reads the ranges of the partitions, and the last records that the table has of them. */
+    /**
+     * Reads the ranges of the partitions, and their last records before the table's next offsets. The table may have passed aborted records
+     * behind its last one, and after a failover those offsets can have other records.
+     */
     StartRules rules(State topic, TableProgress table) {
         Map<TopicPartition, Long> starts = clients.consumer().beginningOffsets(topic.partitions());
         Map<TopicPartition, Long> ends = clients.consumer().endOffsets(topic.partitions());
-        Map<TopicPartition, Long> lasts = new HashMap<>();
+        Map<TopicPartition, Long> firsts = new HashMap<>();
+        Map<TopicPartition, Long> limits = new HashMap<>();
         starts.forEach((partition, start) -> {
-            TableProgress.Mark mark = table.marks().get(partition.partition());
-            if (mark != null && mark.last() >= start && mark.last() < ends.getOrDefault(partition, 0L)) {
-                lasts.put(partition, mark.last());
+            TableProgress.Mark mark = table.marks().getOrDefault(partition.partition(), TableProgress.Mark.at(0));
+            long first = Math.max(start, mark.last());
+            long limit = Math.min(mark.next(), ends.getOrDefault(partition, 0L));
+            if (first < limit) {
+                firsts.put(partition, first);
+                limits.put(partition, limit);
             }
         });
         Map<Integer, TableProgress.Mark> found = new HashMap<>();
-        var ranges = new FetchedRanges(
-                lasts,
-                Maps.transformValues(lasts, last -> last + 1),
-                TimeRange.ALL,
-                clients::reader,
-                READ_TIMEOUT,
-                () -> {});
+        var ranges = new FetchedRanges(firsts, limits, TimeRange.ALL, clients::reader, READ_TIMEOUT, () -> {});
         try (RecordSource.Cursor records = ranges.open()) {
             for (var entry = records.next(); entry != null; entry = records.next()) {
                 found.put(entry.partition(), TableProgress.Mark.after(entry));

@@ -32,6 +32,15 @@ class StartRulesTest {
     }
 
     @Test
+    void stopsAtARecordAmongTheOffsetsOfAbortedOnesThatTheTableHasPassed() {
+        var passed = new TableProgress("primary", "id", Map.of(0, Mark.at(10)), 0);
+        assertThatThrownBy(() -> topic("primary", "id", 0, 20, SAME).resume(passed, false))
+                .hasMessageContaining("has lost those last records");
+        assertThat(topic("primary", "id", 0, 20, Map.of()).resume(passed, false))
+                .isEqualTo(passed);
+    }
+
+    @Test
     void readsANewPartitionFromItsFirstOffset() {
         var rules = new StartRules("t", "primary", "id", false, Map.of(0, 0L, 1, 0L), Map.of(0, 20L, 1, 5L), SAME);
         assertThat(rules.resume(TABLE, false).marks()).containsEntry(1, Mark.at(0));

@@ -96,6 +96,15 @@ public record UndeleteOperation(MetadataLog metadata, TeamRanges ranges, Retenti
         if (!context.partitionQuota().test(partitions)) {
             throw Errors.THROTTLING_QUOTA_EXCEEDED.exception(PartitionLimits.QUOTA_MESSAGE);
         }
+        // A leader that has missed the deletion would add a producer's next transaction to the one whose marker it
+        // lacks.
+        new CatchUpOperation(metadata)
+                .await(
+                        context,
+                        kept.topic().partitions().stream()
+                                .flatMap(partition -> partition.replicas().stream())
+                                .distinct()
+                                .toList());
         return context.submit(new RestoreTopic(kept.id(), name, Uuid.randomUuid()))
                 .thenCompose(_ -> changeRetention(context, request))
                 .thenApply(_ ->

@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.admin.AdoptOperation;
 import io.millrace.admin.AlterUserGroupsOperation;
 import io.millrace.admin.CancelMovesOperation;
+import io.millrace.admin.CatchUpOperation;
 import io.millrace.admin.CheckPasswordsOperation;
 import io.millrace.admin.DescribeLoginOperation;
 import io.millrace.admin.DescribeMovesOperation;
@@ -103,6 +104,7 @@ final class OperationTable {
         all.add(new AlterUserGroupsOperation(extensions.changes()));
         all.add(new AwaitRecordsOperation(shares.requests()));
         all.add(new CancelMovesOperation(log));
+        all.add(new CatchUpOperation(log));
         all.add(new ChangeConnectorOperation(workers));
         all.add(new CheckKeysOperation(extensions.keys()));
         all.add(new CheckPasswordsOperation(log));

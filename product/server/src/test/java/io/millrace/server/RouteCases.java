@@ -201,7 +201,7 @@ final class RouteCases {
                 RotateClusterKey DescribeKeyRotation CheckClusterKeys StoreClusterKey
                 UndeleteTopic AwaitRecords ListDeadLetters RedriveDeadLetters SettleRecords StartQueue CountDeadLetters CountShareRecords
                 ListUnfinishedJobs FindGivenUpJobs AlterUserGroups DescribeUserGroups CheckPasswords DescribeTeams ExpireTransactionalIds
-                DescribeLogin DescribeRecordTimes FindReadEnds Report.dependencies Reassign ResetOffsets PurgeCopy
+                DescribeLogin DescribeRecordTimes FindReadEnds Report.dependencies Reassign ResetOffsets PurgeCopy CatchUp
                 CommitTable DeleteTable DescribeTables
                 ChangeConnector DescribeConnectors DescribeConnectorOffsets ListConnectorClasses ValidateConnector CompareConnector
                 CreateStandby DescribeStandby PromoteStandby DescribePrimary DescribeReadOnly ListPendingOffsets

@@ -1,5 +1,6 @@
 package io.millrace.simulation;
 
+import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AlterReassignments;
@@ -327,9 +328,21 @@ final class FaultInjector {
     /** Repeats itself, because the quorum may be unavailable. */
     private void restore(Uuid id, String name) {
         if (cluster.quorum().latest().topic(id).isEmpty()) {
-            cluster.quorum().append(new MetadataCommand.RestoreTopic(id, name, id));
+            if (cluster.hosts().stream().noneMatch(host -> hasMissedDeletion(host, id))) {
+                cluster.quorum().append(new MetadataCommand.RestoreTopic(id, name, id));
+            }
             timeline.after(Timeline.SECONDS, () -> restore(id, name));
         }
+    }
+
+    /** The operation that restores a topic waits for such a broker. */
+    private boolean hasMissedDeletion(SimulatedHost host, Uuid id) {
+        Broker broker = host.broker();
+        BrokerRegistration registration = cluster.quorum().latest().brokers().get(host.id());
+        return broker != null
+                && registration != null
+                && !registration.fenced()
+                && broker.replicas().topic(id) != null;
     }
 
     private void changeController() {

@@ -17,6 +17,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -102,6 +103,32 @@ class DeletionIT {
             assertThat(values(clients, "replicated", 1)).containsExactly("before", "after");
             assertThat(done(admin.listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata()))
                     .isEqualTo(Map.of(new TopicPartition("orders-old", 1), new OffsetAndMetadata(1)));
+        }
+    }
+
+    /** The paused broker leads the topic. If it still did afterwards, it would take records without knowing of the deletion. */
+    @Test
+    void undeleteWaitsUntilABrokerThatHasMissedTheDeletionIsFenced() {
+        try (var admin = cluster.clients().admin()) {
+            int controller = done(admin.describeMetadataQuorum().quorumInfo()).leaderId();
+            int paused = (controller + 1) % 3;
+            done(admin.createTopics(List.of(new NewTopic("paused", Map.of(0, List.of(paused, controller)))))
+                    .all());
+            cluster.awaitInSync("paused");
+            StartedBroker running = cluster.broker(controller);
+            cluster.broker(paused).pause();
+            try {
+                run(running, "topic delete paused --yes");
+                run(running, "topic undelete paused");
+
+                assertThat(done(admin.describeTopics(List.of("paused")).allTopicNames())
+                                .values())
+                        .flatExtracting(TopicDescription::partitions)
+                        .singleElement()
+                        .matches(partition -> partition.leader().id() == controller);
+            } finally {
+                cluster.broker(paused).resume();
+            }
         }
     }
 

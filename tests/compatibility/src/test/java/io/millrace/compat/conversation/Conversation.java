@@ -37,4 +37,24 @@ record Conversation(long seed, TopicSettings topic, List<Step> steps) {
         }
         return text.toString();
     }
+
+    /**
+     * Returns the steps that may get a batch above their limit for a partition, and need more than that limit to end their wait. Only Millrace
+     * adds the records that no longer fit to the size of such a batch, and so answers earlier. The manual lists that.
+     */
+    List<Integer> pollsOfOversizedBatches() {
+        List<Integer> polls = new ArrayList<>();
+        int batchBytesMax = 0;
+        for (int index = 0; index < steps.size(); index++) {
+            if (steps.get(index) instanceof Produce produce) {
+                batchBytesMax = Math.max(batchBytesMax, produce.settings().batchSize());
+            } else if (steps.get(index) instanceof Poll poll
+                    && poll.position() != Poll.Position.LOG_END
+                    && poll.settings().maxPartitionFetchBytes()
+                            < Math.min(batchBytesMax, poll.settings().fetchMinBytes())) {
+                polls.add(index);
+            }
+        }
+        return polls;
+    }
 }

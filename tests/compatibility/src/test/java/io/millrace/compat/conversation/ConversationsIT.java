@@ -103,7 +103,10 @@ final class ConversationsIT {
             kafka.answer("seed " + conversation.seed(), live -> live.hold(conversation, answeredAtOnce))
                     .forEach(line -> expected.add(line.asText()));
             answeredAtOnce.addAll(Transcript.stepsAnsweredAtOnce(expected));
-            actual = tested.hold(conversation, answeredAtOnce);
+            actual = new ArrayList<>(tested.hold(conversation, answeredAtOnce));
+            for (int step : conversation.pollsOfOversizedBatches()) {
+                Transcript.acceptEarlyAnswer(step, expected, actual);
+            }
         } while (ApacheKafkaAnswers.isLive() && answeredAtOnce.addAll(Transcript.stepsAnsweredAtOnce(actual)));
 
         for (int i = 0; i < Math.max(expected.size(), actual.size()); i++) {

@@ -80,29 +80,35 @@ class CopySafetyTest {
     @Test
     void olderBackupLeavesTheRetentionAndTheGroupsOfTheTarget(@TempDir Path directory) throws Exception {
         String backup = directory.resolve("backup").toString();
+        String newer = directory.resolve("newer").toString();
         try (var cluster = new LocalCluster(directory.resolve("old"), Map.of());
                 var later = new LocalCluster(directory.resolve("later"), Map.of())) {
             cluster.run("config set log.retention.ms=7200000");
             cluster.run("topic create quiet --partitions 1 -c retention.ms=3600000");
+            cluster.run("topic create empty -c retention.ms=2000");
             cluster.produce("quiet", "a", "b");
             cluster.run("consume quiet --group billing --until-end");
             cluster.run("backup " + backup);
             later.run("restore " + backup);
             assertThat(later.run("config get log.retention.ms")).contains("7200000");
             later.run("config set --topic quiet retention.ms=-1");
+            later.run("config set --topic empty retention.ms=-1");
             later.run("config reset log.retention.ms");
+            cluster.produce("quiet", "c");
+            cluster.run("backup " + newer);
             later.run("group reset billing --from beginning --yes");
 
-            assertThat(later.run("restore " + backup))
+            assertThat(later.run("restore " + newer))
                     .contains(
                             "keeps its own value instead of the saved retention.ms=3600000",
                             "keeps its own value instead of log.retention.ms=7200000",
                             "Group billing keeps its earlier offsets");
 
             assertThat(later.run("config get --topic quiet retention.ms")).contains("-1");
+            assertThat(later.run("config get --topic empty retention.ms")).contains("-1");
             assertThat(later.run("config get log.retention.ms")).doesNotContain("7200000");
-            assertThat(later.run("consume quiet --group billing --until-end")).contains("a\nb\n");
-            later.run("restore " + backup + " --config retention.ms=86400000");
+            assertThat(later.run("consume quiet --group billing --until-end")).contains("a\nb\nc\n");
+            later.run("restore " + newer + " --config retention.ms=86400000");
             assertThat(later.run("config get --topic quiet retention.ms")).contains("86400000");
         }
     }

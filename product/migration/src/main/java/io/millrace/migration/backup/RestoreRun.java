@@ -86,7 +86,7 @@ public final class RestoreRun {
                 schemas.restore(backup.schemaPages());
             }
             copy.restoreConnectorsStopped(chosen);
-            copy.keepSettingsExcept(topicConfig.keySet());
+            copy.keepPresentState(topicConfig.keySet());
             copy.copy(chosen, all.policies().configs());
             long verified = copy.verify(chosen);
             var report = new TransferReport("Restored", copy.copied(), chosen, warnings, allowIncomplete);

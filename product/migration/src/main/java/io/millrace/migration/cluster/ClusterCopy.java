@@ -1,5 +1,6 @@
 package io.millrace.migration.cluster;
 
+import com.google.common.collect.Maps;
 import io.millrace.api.standby.DescribeReadOnlyCall;
 import io.millrace.client.RequestRetries;
 import io.millrace.migration.MigrationException;
@@ -15,12 +16,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -53,8 +54,8 @@ public final class ClusterCopy {
 
     private final Set<String> handledStops = new HashSet<>();
 
-    /** See {@link #keepSettingsExcept}. */
-    private Optional<Set<String>> chosenKeys = Optional.empty();
+    /** The topics in which the target had records before the copy. */
+    private final Set<String> withRecords = new HashSet<>();
 
     /** @param sourceId of the cluster; empty if it is not known */
     public ClusterCopy(
@@ -99,7 +100,7 @@ public final class ClusterCopy {
             unchecked.stream().map(TopicPartition::topic).distinct().forEach(this::stopIfReadOnly);
             Map<TopicPartition, Long> ends = target.offsets(unchecked, OffsetSpec.latest());
             resume(snapshot, ends);
-            chosenKeys.ifPresent(keys -> keepPresentState(snapshot, ends, keys));
+            Maps.filterValues(ends, end -> end > 0).keySet().forEach(each -> withRecords.add(each.topic()));
         });
         copyQueues(running(snapshot), configs);
         copyRecords(running(snapshot));
@@ -109,25 +110,15 @@ public final class ClusterCopy {
     }
 
     /**
-     * Says that the source is a backup, which may be older than the target. A topic with records then keeps its settings, because an earlier
-     * retention would delete them. Call it before any copy.
+     * Says that the source is a backup, which may be older than the target. Groups then keep their offsets, and topics the settings that were
+     * made for them. A topic with records also keeps its defaults, because an earlier retention would delete them. Call it before any copy.
      *
-     * @param keys those that the user has chosen, which are set in any case
+     * @param chosenKeys the settings that the user has chosen, which are set in any case
      */
-    public void keepSettingsExcept(Set<String> keys) {
-        chosenKeys = Optional.of(keys);
-    }
-
-    private void keepPresentState(ClusterSnapshot snapshot, Map<TopicPartition, Long> ends, Set<String> keys) {
-        for (PartitionRange range : snapshot.ranges()) {
-            long end = ends.getOrDefault(range.partition(), 0L);
-            if (end > 0) {
-                topics.keepSettings(range.partition().topic(), keys);
-            }
-            if (end > 0 && end == range.end()) {
-                groups.keepOffsets(range.partition());
-            }
-        }
+    public void keepPresentState(Set<String> chosenKeys) {
+        groups.keepOffsets();
+        topics.keepSettings((topic, setting) -> !chosenKeys.contains(setting.name())
+                && (withRecords.contains(topic) || setting.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG));
     }
 
     /** This comes before the comparison, whose advice would be to delete what may be the last copy of a lost primary. */

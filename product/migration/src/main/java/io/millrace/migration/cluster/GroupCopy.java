@@ -5,7 +5,6 @@ import static io.millrace.client.AdminResponses.await;
 import io.millrace.client.Pieces;
 import io.millrace.client.RequestRetries;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +30,7 @@ public final class GroupCopy {
     private final PolicyWrites writes;
     private final TransferWarnings warnings;
     private final Map<String, GroupPositions> copied = new HashMap<>();
-    private final Set<TopicPartition> kept = new HashSet<>();
+    private boolean keepsOffsets;
 
     public GroupCopy(Admin admin, PolicyWrites writes, TransferWarnings warnings) {
         this.admin = admin;
@@ -44,9 +43,9 @@ public final class GroupCopy {
         return RequestRetries.call(() -> tryCommit(group, group::offsets));
     }
 
-    /** Leaves the offsets that groups have in a partition, because the source has nothing newer than the target there. */
-    void keepOffsets(TopicPartition partition) {
-        kept.add(partition);
+    /** Leaves the offsets that groups have in the target. One that is behind the source's may have been reset on purpose. */
+    void keepOffsets() {
+        keepsOffsets = true;
     }
 
     void copy(List<GroupPositions> groups) {
@@ -145,12 +144,12 @@ public final class GroupCopy {
                 warnings.add(
                         "Group " + group.group()
                                 + " is further in the target than in the source, and keeps those offsets. 'millrace group reset GROUP --from START' changes them.");
-            } else if (wanted != null && kept.contains(partition) && !(group.share() && present.offset() == 0)) {
+            } else if (wanted != null && keepsOffsets && !(group.share() && present.offset() == 0)) {
                 // A share group at 0 may come from startAtBeginning in a run that was interrupted.
                 changes.remove(partition);
                 warnings.add(
                         "Group " + group.group()
-                                + " keeps its earlier offsets in the partitions that the target had completely. 'millrace group reset GROUP --from START' changes them.");
+                                + " keeps its earlier offsets in the target, and may read some records again. 'millrace group reset GROUP --from START' changes them.");
             }
         });
         return changes;

@@ -2,7 +2,6 @@ package io.millrace.migration.cluster;
 
 import static io.millrace.client.AdminResponses.await;
 
-import com.google.common.collect.Maps;
 import io.millrace.client.Pieces;
 import io.millrace.client.RequestRetries;
 import io.millrace.client.ResourceReader;
@@ -15,12 +14,14 @@ import io.millrace.migration.MigrationException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -50,8 +51,11 @@ final class TopicCopy {
     private final Map<String, TopicDefinition> copied = new HashMap<>();
     private final Map<String, Uuid> targetIds = new HashMap<>();
 
-    /** By topic that keeps its settings: the keys that are set all the same. */
-    private final Map<String, Set<String>> keptExcept = new HashMap<>();
+    /** Tells by topic and setting of the target whether that stays. */
+    private BiPredicate<String, ConfigEntry> isKept = (_, _) -> false;
+
+    /** The topics that have kept a setting which differs from the source's. */
+    private final Set<String> withOwnSettings = new HashSet<>();
 
     /** Whether the target accepts these values for a new topic. */
     private final Map<Map<String, String>, Boolean> accepted = new HashMap<>();
@@ -167,15 +171,15 @@ final class TopicCopy {
         copied.put(topic.name(), topic);
     }
 
-    void keepSettings(String topic, Set<String> exceptions) {
-        keptExcept.put(topic, exceptions);
+    void keepSettings(BiPredicate<String, ConfigEntry> condition) {
+        isKept = condition;
     }
 
-    /** Whether the target has a topic that the copy has given no settings, and that may so depend on the target's defaults. */
+    /** Whether the target has a topic with other settings than the source's, which may so depend on the target's defaults. */
     boolean hasOtherTopics() {
         return RequestRetries.call(() -> await(admin.listTopics().names())).stream()
-                .anyMatch(
-                        name -> !name.startsWith("__") && (!copied.containsKey(name) || keptExcept.containsKey(name)));
+                .anyMatch(name ->
+                        !name.startsWith("__") && (!copied.containsKey(name) || withOwnSettings.contains(name)));
     }
 
     /** Stops the topics that have another id on either side than when they were copied. */
@@ -243,14 +247,12 @@ final class TopicCopy {
                 resets.add(key);
             }
         }
-        Set<String> exceptions = keptExcept.get(topic.name());
-        if (exceptions != null) {
-            Map<String, String> others = Maps.filterKeys(values, key -> !exceptions.contains(key));
-            others.forEach((key, value) -> warnings.add("Topic " + topic.name()
-                    + " has records, so it keeps its own value instead of the saved " + key + '=' + value
-                    + ". 'millrace config set --topic NAME KEY=VALUE' changes it."));
-            others.clear();
-            resets.clear();
+        for (ConfigEntry entry : present.entries()) {
+            if (values.containsKey(entry.name()) && isKept.test(topic.name(), entry)) {
+                warnings.add("Topic " + topic.name() + " keeps its own value instead of the saved " + entry.name() + '='
+                        + values.remove(entry.name()) + ". 'millrace config set --topic NAME KEY=VALUE' changes it.");
+                withOwnSettings.add(topic.name());
+            }
         }
         values.putAll(origin);
         List<AlterConfigOp> changes = ResourceWriter.edits(values, resets);

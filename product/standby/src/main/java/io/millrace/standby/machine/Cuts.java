@@ -167,10 +167,12 @@ final class Cuts {
                         taken.cut().ends(), name -> covered.contains(name) && isSameTopic(taken, primary, name)))
                 .entrySet()) {
             boolean isCopy = CopyQueries.isCopyOf(at.image(), each.getKey(), primary);
+            boolean isStopped =
+                    at.found.stopped.contains(each.getKey()) || (isCopy && goesBack(each.getKey(), each.getValue()));
             for (TopicPartition partition :
                     CopyQueries.partitions(each.getKey(), each.getValue().size())) {
                 long end = each.getValue().get(partition.partition());
-                if (at.found.stopped.contains(each.getKey())) {
+                if (isStopped) {
                     if (isCopy) {
                         stopped.add(partition);
                     }
@@ -193,6 +195,16 @@ final class Cuts {
                 leftOut,
                 incomplete -> at.markIncomplete(
                         incomplete, () -> save(taken, primary, ends, stopped, () -> then.apply(Optional.of(ends)))));
+    }
+
+    /**
+     * Whether the primary has lost records of an earlier cut. The leaders stop such a topic too, but may notice it later. If the cut went back, a
+     * forced promotion would remove the transactions that only this cluster has.
+     */
+    private boolean goesBack(String topic, List<Long> ends) {
+        return CopyQueries.partitions(topic, ends.size()).stream()
+                .anyMatch(partition -> ends.get(partition.partition())
+                        < Math.min(saved(partition).end(), at.found.ownEnds.getOrDefault(partition, Long.MAX_VALUE)));
     }
 
     /** See {@link GroupFollowing#start}. The pending cut gets the groups too, or it would remove them again. */

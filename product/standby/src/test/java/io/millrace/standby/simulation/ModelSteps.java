@@ -309,6 +309,13 @@ final class ModelSteps {
     private void save(SavedCut changes) {
         changes.points().keySet().forEach(partition -> log(own, partition));
         Map<TopicPartition, SavedCut.Point> points = new HashMap<>(own.disk.saved.points());
+        changes.points()
+                .forEach((partition, point) -> PairInvariant.CUT_NEVER_GOES_BACK.require(
+                        point.end()
+                                >= Math.min(
+                                        points.getOrDefault(partition, point).end(),
+                                        log(own, partition).end()),
+                        () -> own + " moves the cut of " + partition + " back to " + point));
         points.putAll(changes.points());
         own.disk.saved = new SavedCut(points, Math.max(own.disk.saved.timeMs(), changes.timeMs()));
     }

@@ -16,6 +16,9 @@ enum PairInvariant {
     /** A forced promotion loses only the ends of logs, no more records than the status has shown, and none that is older than the lag. */
     LOSS_WAS_SHOWN,
 
+    /** A primary from older disks does not take back a cut. A forced promotion would then remove the records that only the standby has. */
+    CUT_NEVER_GOES_BACK,
+
     TRANSACTIONS_ARE_WHOLE,
 
     /** A cluster acknowledges a commit only if it still has the transaction's records, and has not been replaced as the primary. */

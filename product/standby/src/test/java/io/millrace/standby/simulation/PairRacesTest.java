@@ -103,6 +103,28 @@ class PairRacesTest {
         assertThat(west.director.status().lagMs()).isBetween(0L, 25_000L);
     }
 
+    /** The older disks have all metadata, and the director takes a cut before a leader has noticed the shorter log. */
+    @Test
+    void forcedPromotionKeepsTheTransactionsThatAPrimaryFromOlderDisksHasLost() {
+        var _ = rounds();
+        ModelDisk older = east.disk.copy();
+        long transaction = pair.nextId();
+        assertThat(east.write(ORDERS, transaction)).isTrue();
+        assertThat(east.end(transaction, ModelLog.Type.COMMIT)).isTrue();
+        east.writeMarkers(Integer.MAX_VALUE);
+        var _ = rounds();
+        pair.startFromOlderDisks(east, older);
+        assertThat(pair.hasLostHistory(west)).isFalse();
+
+        west.director.finishRound();
+        west.director.finishRound();
+        pair.promote(west, new PromoteStandbyCall.Request(true, true, false));
+        var _ = rounds();
+
+        assertThat(west.mark(ORDERS.topic()).isReadOnly()).isFalse();
+        assertThat(west.log(ORDERS).visible()).hasSize(2);
+    }
+
     @Test
     void endsTheRoundWithoutACutIfTransactionsUseNewTopicsDuringTwoRequests() {
         var _ = rounds();

@@ -85,7 +85,7 @@ class CopySafetyTest {
                 var later = new LocalCluster(directory.resolve("later"), Map.of())) {
             cluster.run("config set log.retention.ms=7200000");
             cluster.run("topic create quiet --partitions 1 -c retention.ms=3600000");
-            cluster.run("topic create empty -c retention.ms=2000");
+            cluster.run("topic create empty reset -c retention.ms=2000");
             cluster.produce("quiet", "a", "b");
             cluster.run("consume quiet --group billing --until-end");
             cluster.run("backup " + backup);
@@ -93,6 +93,7 @@ class CopySafetyTest {
             assertThat(later.run("config get log.retention.ms")).contains("7200000");
             later.run("config set --topic quiet retention.ms=-1");
             later.run("config set --topic empty retention.ms=-1");
+            later.run("config reset --topic reset retention.ms");
             later.run("config reset log.retention.ms");
             cluster.produce("quiet", "c");
             cluster.run("backup " + newer);
@@ -106,6 +107,7 @@ class CopySafetyTest {
 
             assertThat(later.run("config get --topic quiet retention.ms")).contains("-1");
             assertThat(later.run("config get --topic empty retention.ms")).contains("-1");
+            assertThat(later.run("config get --topic reset retention.ms")).contains("604800000");
             assertThat(later.run("config get log.retention.ms")).doesNotContain("7200000");
             assertThat(later.run("consume quiet --group billing --until-end")).contains("a\nb\nc\n");
             later.run("restore " + newer + " --config retention.ms=86400000");

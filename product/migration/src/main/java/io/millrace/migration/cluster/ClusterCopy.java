@@ -25,6 +25,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.PolicyViolationException;
 
 /** Brings a Millrace cluster to the state of a snapshot. Each call copies only what is missing. Used by one thread. */
@@ -117,8 +118,17 @@ public final class ClusterCopy {
      */
     public void keepPresentState(Set<String> chosenKeys) {
         groups.keepOffsets();
-        topics.keepSettings((topic, setting) -> !chosenKeys.contains(setting.name())
-                && (withRecords.contains(topic) || setting.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG));
+        topics.keepSettings((topic, present, saved) -> !chosenKeys.contains(present.name())
+                && (withRecords.contains(topic)
+                        || present.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
+                        || shortensRetention(present, saved)));
+    }
+
+    /** A negative value is no limit, so it counts as the largest. */
+    private static boolean shortensRetention(ConfigEntry present, String value) {
+        return Set.of(TopicConfig.RETENTION_MS_CONFIG, TopicConfig.RETENTION_BYTES_CONFIG)
+                        .contains(present.name())
+                && Long.compareUnsigned(Long.parseLong(value.strip()), Long.parseLong(present.value())) < 0;
     }
 
     /** This comes before the comparison, whose advice would be to delete what may be the last copy of a lost primary. */

@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -51,14 +50,18 @@ final class TopicCopy {
     private final Map<String, TopicDefinition> copied = new HashMap<>();
     private final Map<String, Uuid> targetIds = new HashMap<>();
 
-    /** Tells by topic and setting of the target whether that stays. */
-    private BiPredicate<String, ConfigEntry> isKept = (_, _) -> false;
+    private KeptSettings kept = (_, _, _) -> false;
 
     /** The topics that have kept a setting which differs from the source's. */
     private final Set<String> withOwnSettings = new HashSet<>();
 
     /** Whether the target accepts these values for a new topic. */
     private final Map<Map<String, String>, Boolean> accepted = new HashMap<>();
+
+    /** Tells which settings of the target's topics stay, although the source has another value. */
+    interface KeptSettings {
+        boolean contains(String topic, ConfigEntry present, String ofSource);
+    }
 
     /** @throws MigrationException if the target is not Millrace */
     TopicCopy(Admin admin, TopicChanges target, Optional<Short> replicas, TransferWarnings warnings) {
@@ -171,8 +174,8 @@ final class TopicCopy {
         copied.put(topic.name(), topic);
     }
 
-    void keepSettings(BiPredicate<String, ConfigEntry> condition) {
-        isKept = condition;
+    void keepSettings(KeptSettings condition) {
+        kept = condition;
     }
 
     /** Whether the target has a topic with other settings than the source's, which may so depend on the target's defaults. */
@@ -248,7 +251,8 @@ final class TopicCopy {
             }
         }
         for (ConfigEntry entry : present.entries()) {
-            if (values.containsKey(entry.name()) && isKept.test(topic.name(), entry)) {
+            String saved = values.get(entry.name());
+            if (saved != null && kept.contains(topic.name(), entry, saved)) {
                 warnings.add("Topic " + topic.name() + " keeps its own value instead of the saved " + entry.name() + '='
                         + values.remove(entry.name()) + ". 'millrace config set --topic NAME KEY=VALUE' changes it.");
                 withOwnSettings.add(topic.name());

@@ -176,7 +176,8 @@ final class Cuts {
                     if (isCopy) {
                         stopped.add(partition);
                     }
-                    if (end != (isCopy ? saved(partition).end() : 0)) {
+                    // Equal ends prove nothing: a primary from older disks can have other records at those offsets.
+                    if (end > 0 || (isCopy && saved(partition).end() > 0)) {
                         leftOut.add(partition);
                     }
                 } else if (isCopy && at.found.ownEnds.getOrDefault(partition, -1L) >= end) {

@@ -126,6 +126,24 @@ class PairRacesTest {
     }
 
     @Test
+    void refusesAPromotionIfAPrimaryFromOlderDisksHasAnotherTransactionAtTheSameOffsets() {
+        var _ = rounds();
+        ModelDisk older = east.disk.copy();
+        for (int history = 0; history < 2; history++) {
+            pair.startFromOlderDisks(east, older);
+            long transaction = pair.nextId();
+            assertThat(east.write(ORDERS, transaction)).isTrue();
+            assertThat(east.end(transaction, ModelLog.Type.COMMIT)).isTrue();
+            east.writeMarkers(Integer.MAX_VALUE);
+            var _ = rounds();
+        }
+
+        assertThat(west.director.status().refusals(new PromoteStandbyCall.Request(true)))
+                .singleElement()
+                .matches(refusal -> refusal.reason().contains("visible in part"));
+    }
+
+    @Test
     void endsTheRoundWithoutACutIfTransactionsUseNewTopicsDuringTwoRequests() {
         var _ = rounds();
         long savedEnd = west.log(ORDERS).end();

@@ -43,7 +43,7 @@ final class CleanupLimits {
         }
         List<TopicPartition> partitions = CopyQueries.partitions(topics);
         List<TopicPartition> uploading = topics.stream()
-                .filter(topic -> isTiered(topic) && !mayBeCompacted(topic))
+                .filter(topic -> isTiered(topic) && !at.mayBeCompacted(topic.name()))
                 .flatMap(topic ->
                         CopyQueries.partitions(topic).stream().filter(partition -> isBeyondCut(topic, partition)))
                 .toList();
@@ -92,7 +92,7 @@ final class CleanupLimits {
         incomplete.removeIf(name -> at.found.saved.points().containsKey(new TopicPartition(name, 0)));
         long changed = 0;
         for (TopicImage topic : topics) {
-            boolean waitsForCut = mayBeCompacted(topic)
+            boolean waitsForCut = at.mayBeCompacted(topic.name())
                     || (transactional.contains(topic.name()) && !incomplete.contains(topic.name()));
             List<Long> stored = StandbyMarks.cleanupLimits(at.image(), topic.name());
             List<Long> limits = limits(topic, stored, waitsForCut, next);
@@ -136,12 +136,5 @@ final class CleanupLimits {
 
     private boolean isTiered(TopicImage topic) {
         return at.values(topic.name()).bool(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG);
-    }
-
-    /** A copy without a policy gets one when its delay ends. */
-    private boolean mayBeCompacted(TopicImage topic) {
-        return !at.values(topic.name())
-                .list(TopicConfig.CLEANUP_POLICY_CONFIG)
-                .equals(List.of(TopicConfig.CLEANUP_POLICY_DELETE));
     }
 }

@@ -256,9 +256,11 @@ final class Cuts {
         Map<TopicPartition, Long> primaryEnds = new HashMap<>(at.found.primaryEnds);
         ends.forEach((partition, end) -> primaryEnds.merge(partition, end, Math::max));
         at.found.primaryEnds = primaryEnds;
+        // Disks of the primary that lack a record of a saved cut then lack its count too, and stop the whole link.
+        Supplier<Step> save = () -> new Step.SaveCut(new SavedCut(changed, taken.timeMs()), afterSaving);
         return changed.isEmpty()
                 ? afterSaving.get()
-                : new Step.SaveCut(new SavedCut(changed, taken.timeMs()), afterSaving);
+                : PeerContact.raiseCount(at, count -> PeerContact.requireHistory(at, count, save));
     }
 
     /** A topic is complete when a cut covers all that it may have uploaded, or when the link no longer has it. */

@@ -4,11 +4,13 @@ import com.google.common.collect.Maps;
 import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.api.standby.DescribePrimaryCall.Primary;
 import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.StateParts;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.RoleEpoch;
 import io.millrace.metadata.standby.StandbyLink;
+import io.millrace.metadata.state.StateChange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +27,10 @@ final class Following {
 
     /** Offsets expire unless they are committed again. The shortest retention is a minute. */
     private static final long RENEWAL_MS = 30_000;
+
+    private static final String UNKNOWN_HISTORY =
+            "The primary has started from older disks, and compaction can hide which records it has lost."
+                    + " The copy is kept, also in a promotion. To copy the topic again, delete it here.";
 
     private final Situation at;
     private final CopiedTopics topics;
@@ -96,8 +102,23 @@ final class Following {
         return measurePrimary(
                 primary,
                 () -> primary.count() < at.progress().count()
-                        ? holdPromoted(primary, () -> cuts.startGroups(primary, follow))
+                        ? holdPromoted(primary, () -> stopCompacted(() -> cuts.startGroups(primary, follow)))
                         : follow.get());
+    }
+
+    /**
+     * A leader finds lost records by the last batch of its copy, but the primary may have compacted that offset away. So these copies stay
+     * stopped, also if an operator accepts the primary.
+     */
+    private Step stopCompacted(Supplier<Step> then) {
+        return at.store(
+                CopyQueries.partitions(CopyQueries.marked(at.image(), CopyMark::isCopy)).stream()
+                        .filter(partition -> at.mayBeCompacted(partition.topic())
+                                && at.found.ownEnds.getOrDefault(partition, 1L) > 0
+                                && !at.image().state().has(StateParts.COPY_STOPS, partition))
+                        .<StateChange<?, ?>>map(partition -> StateParts.COPY_STOPS.set(partition, UNKNOWN_HISTORY))
+                        .toList(),
+                then);
     }
 
     /** Older disks of this cluster can have a writable topic that the primary has since copied, and was promoted from. */
@@ -166,6 +187,7 @@ final class Following {
     private Step findStops(Supplier<Step> then) {
         return new Step.ReadStatus(Step.Side.OWN, status -> {
             Map<String, TopicNote> notes = new HashMap<>(at.found.notes.orElseThrow());
+            notes.putAll(StoredRows.lastingStops(at.image()));
             status.stoppedTopics().forEach(topic -> notes.put(topic.name(), TopicNote.stopped(topic.problem())));
             at.found.stopped =
                     Set.copyOf(Maps.filterValues(notes, TopicNote::isStopped).keySet());

@@ -93,7 +93,7 @@ final class PeerContact {
         return primaryCount >= at.progress().count()
                 ? then.get()
                 : Step.End.blocked(
-                        "The primary has lost metadata, as after a start from an older copy of its disks. Only new records are copied, and nothing is deleted."
-                                + " To keep the topics, users and ACLs of this cluster, run 'millrace standby promote --force'. To take the primary's, run 'millrace standby create --from HOST:PORT' again");
+                        "The primary has lost metadata, and perhaps records, as after a start from an older copy of its disks. Only new records are copied, and nothing is deleted."
+                                + " To keep the records, topics, users and ACLs of this cluster, run 'millrace standby promote --force'. To take the primary's, run 'millrace standby create --from HOST:PORT' again");
     }
 }

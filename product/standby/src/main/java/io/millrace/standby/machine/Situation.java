@@ -67,6 +67,13 @@ final class Situation {
         return config.topicValues(image(), topic);
     }
 
+    /** A copy without a policy gets one when its delay ends. */
+    boolean mayBeCompacted(String topic) {
+        return !values(topic)
+                .list(TopicConfig.CLEANUP_POLICY_CONFIG)
+                .equals(List.of(TopicConfig.CLEANUP_POLICY_DELETE));
+    }
+
     boolean isCompacted(String topic) {
         return values(topic).list(TopicConfig.CLEANUP_POLICY_CONFIG).contains(TopicConfig.CLEANUP_POLICY_COMPACT);
     }

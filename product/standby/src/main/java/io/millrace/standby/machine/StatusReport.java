@@ -18,6 +18,7 @@ import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.system.Amounts;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -202,7 +203,10 @@ public final class StatusReport {
         if (StandbyMarks.link(image).isEmpty()) {
             return List.of();
         }
-        Map<String, TopicNote> notes = found.notes.orElseGet(() -> StoredRows.read(image));
+        Map<String, TopicNote> notes = new HashMap<>(found.notes.orElseGet(() -> StoredRows.read(image)));
+        StoredRows.lastingStops(image)
+                .forEach((name, stop) ->
+                        notes.merge(name, stop, (known, _) -> known.state() == CopyRow.State.FOLLOWING ? stop : known));
         Map<String, StandbyStatus.Topic> rows = new TreeMap<>();
         CopyQueries.marked(image, CopyMark::isReadOnly)
                 .forEach(topic -> rows.put(

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import org.apache.kafka.common.TopicPartition;
 
 /** Stores the stops and delayed changes of topics. A promotion has to name them, also if this cluster restarts after the loss of the primary. */
 final class StoredRows {
@@ -22,6 +23,20 @@ final class StoredRows {
         for (String name : image.state().keys(StateParts.COPY_ROWS)) {
             CopyRow row = image.state().get(StateParts.COPY_ROWS, name).orElseThrow();
             notes.put(name, new TopicNote(row.state(), row.problem(), row.heldBack(), 0));
+        }
+        return notes;
+    }
+
+    /** Returns the stops that only a deletion of the copy ends. The leader of an idle copy does not report them. */
+    static Map<String, TopicNote> lastingStops(ClusterImage image) {
+        Map<String, TopicNote> notes = new HashMap<>();
+        for (TopicPartition partition : image.state().keys(StateParts.COPY_STOPS)) {
+            notes.put(
+                    partition.topic(),
+                    TopicNote.stopped("Partition " + partition.partition() + ": "
+                            + image.state()
+                                    .get(StateParts.COPY_STOPS, partition)
+                                    .orElseThrow()));
         }
         return notes;
     }

@@ -199,7 +199,7 @@ final class CopiedPartition {
     /** Appends the batches of a response. Returns empty if the partition has to start again. */
     Optional<CompletableFuture<Errors>> receive(FetchResponseData.PartitionData data, ClusterLogs primary) {
         Errors error = Errors.forCode(data.errorCode());
-        if (hasEnded || error.exception() instanceof RetriableException) {
+        if (hasEnded || staysStopped() || error.exception() instanceof RetriableException) {
             return Optional.empty();
         }
         try {

@@ -82,6 +82,12 @@ class PairRacesTest {
         assertThat(east.end(transaction, ModelLog.Type.COMMIT)).isTrue();
     }
 
+    private void loseOnlyLogs(ModelDisk older) {
+        older.image = east.image();
+        pair.startFromOlderDisks(east, older);
+        assertThat(pair.hasLostHistory(west)).isFalse();
+    }
+
     private void beginSwitch() {
         var _ = rounds();
         pair.promote(west, new PromoteStandbyCall.Request(false));
@@ -103,7 +109,7 @@ class PairRacesTest {
         assertThat(west.director.status().lagMs()).isBetween(0L, 25_000L);
     }
 
-    /** The older disks have all metadata, and the director takes a cut before a leader has noticed the shorter log. */
+    /** The primary has lost only logs, and the director takes a cut before a leader has noticed the shorter log. */
     @Test
     void forcedPromotionKeepsTheTransactionsThatAPrimaryFromOlderDisksHasLost() {
         var _ = rounds();
@@ -113,8 +119,7 @@ class PairRacesTest {
         assertThat(east.end(transaction, ModelLog.Type.COMMIT)).isTrue();
         east.writeMarkers(Integer.MAX_VALUE);
         var _ = rounds();
-        pair.startFromOlderDisks(east, older);
-        assertThat(pair.hasLostHistory(west)).isFalse();
+        loseOnlyLogs(older);
 
         west.director.finishRound();
         west.director.finishRound();
@@ -130,7 +135,7 @@ class PairRacesTest {
         var _ = rounds();
         ModelDisk older = east.disk.copy();
         for (int history = 0; history < 2; history++) {
-            pair.startFromOlderDisks(east, older);
+            loseOnlyLogs(older);
             long transaction = pair.nextId();
             assertThat(east.write(ORDERS, transaction)).isTrue();
             assertThat(east.end(transaction, ModelLog.Type.COMMIT)).isTrue();
@@ -141,6 +146,47 @@ class PairRacesTest {
         assertThat(west.director.status().refusals(new PromoteStandbyCall.Request(true)))
                 .singleElement()
                 .matches(refusal -> refusal.reason().contains("visible in part"));
+    }
+
+    @Test
+    void olderDisksThatLackOnlyRecordsStopTheLinkAtItsLastCut() {
+        commit("billing", 0);
+        run(west);
+        ModelDisk older = east.disk.copy();
+        assertThat(east.write(ORDERS, ModelLog.NO_TRANSACTION)).isTrue();
+        commit("billing", 2);
+        west.copyAllRecords();
+        west.director.finishRound();
+        west.director.finishRound();
+
+        pair.startFromOlderDisks(east, older);
+        run(west);
+
+        assertThat(west.director.status().problem()).contains("has lost metadata");
+        assertThat(offsetInWest("billing")).isEqualTo(2);
+        assertThat(west.director.status().refusals(new PromoteStandbyCall.Request(true)))
+                .isEmpty();
+    }
+
+    @Test
+    void compactedCopyStaysStoppedWhenAnOperatorAcceptsOlderDisks() {
+        east.createTopic("table", 1, Map.of(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT));
+        assertThat(east.write(new TopicPartition("table", 0), ModelLog.NO_TRANSACTION))
+                .isTrue();
+        run(west);
+        ModelDisk older = east.disk.copy();
+        east.configure(ORDERS.topic(), Map.of(TopicConfig.SEGMENT_MS_CONFIG, "1000"));
+        run(west);
+        pair.startFromOlderDisks(east, older);
+        run(west);
+
+        pair.create(west, List.of(), 60_000, false);
+        run(west);
+
+        assertThat(west.director.status().problem()).isEmpty();
+        assertThat(west.director.status().stoppedTopics())
+                .singleElement()
+                .matches(topic -> topic.name().equals("table"));
     }
 
     @Test
@@ -248,7 +294,7 @@ class PairRacesTest {
         ModelDisk older = east.disk.copy();
         assertThat(east.write(ORDERS, ModelLog.NO_TRANSACTION)).isTrue();
         var _ = rounds();
-        pair.startFromOlderDisks(east, older);
+        loseOnlyLogs(older);
         commit("console", 1);
         var _ = rounds();
         assertThat(west.director.status().stoppedTopics()).hasSize(1);

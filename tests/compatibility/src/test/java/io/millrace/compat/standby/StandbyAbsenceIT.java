@@ -118,6 +118,45 @@ class StandbyAbsenceIT {
         }
     }
 
+    @Test
+    void primaryFromOlderDisksIsNoticedByARecordAloneAndItsCompactedTopicStaysStopped() throws IOException {
+        try (var primary = Region.single("absence-primary");
+                var standby = Region.single("absence-standby");
+                var producer = primary.clients().producer()) {
+            primary.millrace("topic", "create", "table", "-c", "cleanup.policy=compact")
+                    .assertSucceeded();
+            primary.write("orders", List.of("a"));
+            assertThat(producer.send(new ProducerRecord<>("table", "key", "value")))
+                    .succeedsWithin(Region.LIMIT);
+            standby.follow(primary);
+            standby.awaitCut();
+            Path data = primary.cluster().broker(0).home().resolve("data");
+            primary.cluster().broker(0).stop();
+            ForkedCommand.of("cp", "-a", data.toString(), data + "-earlier")
+                    .run()
+                    .assertSucceeded();
+            primary.startAgain();
+            primary.write("orders", List.of("lost"));
+            standby.awaitCut();
+
+            primary.kill();
+            Files.move(data, data.resolveSibling("later"));
+            Files.move(Path.of(data + "-earlier"), data);
+            primary.startAgain();
+
+            standby.awaitStatus("The primary has lost metadata");
+            standby.follow(primary);
+            standby.awaitStatus(
+                    ": following",
+                    "table: Partition 0: The primary has started from older disks",
+                    "orders: Partition 0: The primary ends");
+            standby.millrace("topic", "delete", "table", "orders", "--yes").assertSucceeded();
+            standby.awaitCut();
+            assertThat(standby.read("table")).containsExactly("value");
+            assertThat(standby.read("orders")).containsExactly("a");
+        }
+    }
+
     private static void grant(Region region, String user) {
         try (Admin admin = region.clients().admin()) {
             done(admin.createAcls(List.of(new AclBinding(

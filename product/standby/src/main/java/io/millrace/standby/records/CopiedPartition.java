@@ -207,6 +207,11 @@ final class CopiedPartition {
                 return skipDeleted(primary) ? Optional.of(NO_APPEND) : Optional.empty();
             }
             error.maybeThrow();
+            // A log that lacks only the last offset ends where this fetch begins. A new leader's high watermark can
+            // lag, so it is asked.
+            if (unconfirmed.isPresent() && data.highWatermark() < end && stopsBehind(primary.endOffset(name()))) {
+                return Optional.empty();
+            }
             return append(
                     RawBatches.split(
                             LeaderClient.records(data),
@@ -226,12 +231,19 @@ final class CopiedPartition {
     private boolean skipDeleted(ClusterLogs primary) {
         sourceStart = primary.startOffset(name());
         if (sourceStart < end) {
-            stop("The primary ends at offset " + primary.endOffset(name()) + ", before the copy's end " + end + '.'
-                    + ADVICE);
+            var _ = stopsBehind(primary.endOffset(name()));
             return false;
         }
         unconfirmed = Optional.empty();
         return true;
+    }
+
+    /** Stops the copy, and returns true, if it is longer than the primary's log. */
+    private boolean stopsBehind(long primaryEnd) {
+        if (primaryEnd < end) {
+            stop("The primary ends at offset " + primaryEnd + ", before the copy's end " + end + '.' + ADVICE);
+        }
+        return primaryEnd < end;
     }
 
     /** @param tombstoneMs see {@link PrimaryCompaction} */

@@ -18,8 +18,7 @@ final class PeerContact {
 
     /** Continues only if the address leads to the right cluster, and both have the same epoch. */
     static Step describe(Situation at, boolean withDetails, Function<Primary, Step> then) {
-        var request = new DescribePrimaryCall.Request(
-                withDetails, at.ownId(), withDetails && at.progress().count() == 0);
+        var request = new DescribePrimaryCall.Request(withDetails, at.ownId(), withDetails);
         return new Step.Describe(request, peer -> {
             if (!peer.clusterId().equals(at.link.primaryId())) {
                 return Step.End.blocked(otherCluster(at, peer));

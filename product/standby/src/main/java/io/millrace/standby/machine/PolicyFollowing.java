@@ -11,6 +11,7 @@ import io.millrace.migration.cluster.ClusterPolicies;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -104,17 +105,17 @@ final class PolicyFollowing {
             return then.get();
         }
         // A former primary has all that its standby had copied, and removes what that has removed since.
+        Optional<CopyProgress> handedOver = primary.progress().filter(_ -> stored.count() == 0);
         List<Long> digests = Stream.of(
                         stored.digests().stream(),
                         digests(primary).stream(),
-                        primary.progress().stream().flatMap(ofFormerStandby -> ofFormerStandby.digests().stream()),
+                        handedOver.stream().flatMap(ofFormerStandby -> ofFormerStandby.digests().stream()),
                         divergedAccess(primary).map(CopiedEntries::digest))
                 .flatMap(part -> part)
                 .distinct()
                 .toList();
         long completeMs = Math.max(
-                stored.completeMs(),
-                primary.progress().map(CopyProgress::completeMs).orElse(0L));
+                stored.completeMs(), handedOver.map(CopyProgress::completeMs).orElse(0L));
         return new Step.Count(
                 stored.count(),
                 count -> PeerContact.requireHistory(

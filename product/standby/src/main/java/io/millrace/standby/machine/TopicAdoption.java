@@ -126,7 +126,14 @@ record TopicAdoption(
         if (!at.isCompacted(topic)) {
             return TopicStep.Compaction.NONE;
         }
-        return uncompacted.contains(topic) ? TopicStep.Compaction.ONLY_HERE : TopicStep.Compaction.BOTH;
+        if (uncompacted.contains(topic)) {
+            return TopicStep.Compaction.ONLY_HERE;
+        }
+        // The primary was the standby of this cluster, and remembers the count that this cluster had reached.
+        boolean hasOlderDisks = primary.progress()
+                .filter(known -> known.count() > Descriptions.count(at.image(), primary.clusterId()))
+                .isPresent();
+        return hasOlderDisks ? TopicStep.Compaction.BOTH_AFTER_OLDER_DISKS : TopicStep.Compaction.BOTH;
     }
 
     private static List<TopicImage> usedCopies(List<Decided> decided) {

@@ -28,7 +28,9 @@ sealed interface TopicStep {
         NONE,
         BOTH,
         /** As after a promotion that has undone a change of the cleanup policy. This cluster may lack records that the primary keeps. */
-        ONLY_HERE
+        ONLY_HERE,
+        /** Both compact it, and this cluster has started from older disks. The primary may have compacted the offsets at which they differ. */
+        BOTH_AFTER_OLDER_DISKS
     }
 
     /**
@@ -94,12 +96,15 @@ sealed interface TopicStep {
                     + ". To put them aside and copy the topic, run 'millrace standby create --from HOST:PORT' again with "
                     + StandbyStatus.REWIND_OPTION + '.');
         }
-        boolean mayLackRecords = local.compaction() == Compaction.ONLY_HERE
-                && local.ends().stream().anyMatch(end -> end > 0);
+        boolean mayLackRecords =
+                (local.compaction() == Compaction.ONLY_HERE || local.compaction() == Compaction.BOTH_AFTER_OLDER_DISKS)
+                        && local.ends().stream().anyMatch(end -> end > 0);
         if (mayLackRecords && !mayTruncate) {
-            return new Conflict(
-                    "This cluster has compacted it, and the primary does not. To copy it from its start, run 'millrace standby create --from HOST:PORT' again with "
-                            + StandbyStatus.REWIND_OPTION + '.');
+            return new Conflict((local.compaction() == Compaction.ONLY_HERE
+                            ? "This cluster has compacted it, and the primary does not."
+                            : "This cluster has started from older disks, and compaction can hide which records differ.")
+                    + " To copy it from its start, run 'millrace standby create --from HOST:PORT' again with "
+                    + StandbyStatus.REWIND_OPTION + '.');
         }
         if (local.ends().size() > source.partitions()) {
             return new Conflict(

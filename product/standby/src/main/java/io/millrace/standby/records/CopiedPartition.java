@@ -54,7 +54,7 @@ final class CopiedPartition {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long STOPPED_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final String ADVICE =
-            " The copy is kept, also in a promotion. To copy the topic again, delete it here.";
+            " The copy is kept, also in a promotion. To copy the topic again, delete it here, but only while the link is following: a stopped link copies no topic anew.";
     private static final CompletableFuture<Errors> NO_APPEND = CompletableFuture.completedFuture(Errors.NONE);
 
     private final Partition partition;

@@ -189,6 +189,31 @@ class PairRacesTest {
                 .matches(topic -> topic.name().equals("table"));
     }
 
+    /** Its last record could be equal by chance, or compacted away, so the comparison of a leader proves nothing. */
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 2"})
+    void rewindCopiesACompactedTopicFromItsStartOnlyAfterOlderDisks(boolean hasOlderDisks, long keptEnd) {
+        var table = new TopicPartition("table", 0);
+        east.createTopic("table", 1, Map.of(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT));
+        assertThat(east.write(table, ModelLog.NO_TRANSACTION)).isTrue();
+        run(west);
+        ModelDisk older = east.disk.copy();
+        assertThat(east.write(table, ModelLog.NO_TRANSACTION)).isTrue();
+        run(west);
+        if (hasOlderDisks) {
+            pair.startFromOlderDisks(east, older);
+            assertThat(east.write(table, ModelLog.NO_TRANSACTION)).isTrue();
+        }
+        pair.promote(west, new PromoteStandbyCall.Request(true));
+        run(west);
+
+        pair.create(east, List.of(), 60_000, true);
+        run(east);
+
+        assertThat(east.mark("table").rewind().offsets()).containsExactly(keptEnd);
+        assertThat(east.log(table).entries).isEqualTo(west.log(table).entries);
+    }
+
     @Test
     void endsTheRoundWithoutACutIfTransactionsUseNewTopicsDuringTwoRequests() {
         var _ = rounds();

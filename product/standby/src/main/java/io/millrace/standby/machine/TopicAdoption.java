@@ -112,7 +112,8 @@ record TopicAdoption(
                 partitions.stream()
                         .map(partition -> CopyQueries.uploaded(at.image(), topic, partition.partition()))
                         .toList(),
-                isSelected.test(topic.name()));
+                isSelected.test(topic.name()),
+                isFromOlderDisks());
         Optional<DescribePrimaryCall.Source> source =
                 Optional.ofNullable(primary.topics().get(topic.name()));
         return new Decided(
@@ -126,14 +127,14 @@ record TopicAdoption(
         if (!at.isCompacted(topic)) {
             return TopicStep.Compaction.NONE;
         }
-        if (uncompacted.contains(topic)) {
-            return TopicStep.Compaction.ONLY_HERE;
-        }
-        // The primary was the standby of this cluster, and remembers the count that this cluster had reached.
-        boolean hasOlderDisks = primary.progress()
+        return uncompacted.contains(topic) ? TopicStep.Compaction.ONLY_HERE : TopicStep.Compaction.BOTH;
+    }
+
+    /** The primary was the standby of this cluster, and remembers the count that this cluster had reached. */
+    private boolean isFromOlderDisks() {
+        return primary.progress()
                 .filter(known -> known.count() > Descriptions.count(at.image(), primary.clusterId()))
                 .isPresent();
-        return hasOlderDisks ? TopicStep.Compaction.BOTH_AFTER_OLDER_DISKS : TopicStep.Compaction.BOTH;
     }
 
     private static List<TopicImage> usedCopies(List<Decided> decided) {

@@ -28,15 +28,14 @@ sealed interface TopicStep {
         NONE,
         BOTH,
         /** As after a promotion that has undone a change of the cleanup policy. This cluster may lack records that the primary keeps. */
-        ONLY_HERE,
-        /** Both compact it, and this cluster has started from older disks. The primary may have compacted the offsets at which they differ. */
-        BOTH_AFTER_OLDER_DISKS
+        ONLY_HERE
     }
 
     /**
      * @param ends those of its partitions. They are final only if it is read-only, and its producers are fenced
      * @param uploaded the ends of their records in the bucket
      * @param isSelected whether the link asks for it
+     * @param isFromOlderDisks whether this cluster has lost a state that the primary had copied. No comparison of last records proves its log equal
      */
     record Local(
             String id,
@@ -45,7 +44,8 @@ sealed interface TopicStep {
             Compaction compaction,
             List<Long> ends,
             List<Long> uploaded,
-            boolean isSelected) {
+            boolean isSelected,
+            boolean isFromOlderDisks) {
         /** Whether the two topics have been copies of each other. */
         boolean sharesHistory(DescribePrimaryCall.Source source) {
             return source.promotedFrom().equals(id) || isPromotedFrom(source);
@@ -96,13 +96,12 @@ sealed interface TopicStep {
                     + ". To put them aside and copy the topic, run 'millrace standby create --from HOST:PORT' again with "
                     + StandbyStatus.REWIND_OPTION + '.');
         }
-        boolean mayLackRecords =
-                (local.compaction() == Compaction.ONLY_HERE || local.compaction() == Compaction.BOTH_AFTER_OLDER_DISKS)
-                        && local.ends().stream().anyMatch(end -> end > 0);
+        boolean mayLackRecords = (local.compaction() == Compaction.ONLY_HERE || local.isFromOlderDisks())
+                && local.ends().stream().anyMatch(end -> end > 0);
         if (mayLackRecords && !mayTruncate) {
-            return new Conflict((local.compaction() == Compaction.ONLY_HERE
-                            ? "This cluster has compacted it, and the primary does not."
-                            : "This cluster has started from older disks, and compaction can hide which records differ.")
+            return new Conflict((local.isFromOlderDisks()
+                            ? "This cluster has started from older disks, so its records can differ at any offset."
+                            : "This cluster has compacted it, and the primary does not.")
                     + " To copy it from its start, run 'millrace standby create --from HOST:PORT' again with "
                     + StandbyStatus.REWIND_OPTION + '.');
         }

@@ -24,7 +24,8 @@ class TopicStepTest {
                 isCompacted ? TopicStep.Compaction.BOTH : TopicStep.Compaction.NONE,
                 List.of(end),
                 List.of(uploaded),
-                isSelected);
+                isSelected,
+                false);
     }
 
     private static TopicStep copyFrom(long offset, boolean isIncomplete) {
@@ -62,8 +63,8 @@ class TopicStepTest {
 
     @Test
     void copiesATopicAgainThatOnlyThisClusterHasCompacted() {
-        var local =
-                new TopicStep.Local("ours", HELD, 3, TopicStep.Compaction.ONLY_HERE, List.of(5L), List.of(0L), true);
+        var local = new TopicStep.Local(
+                "ours", HELD, 3, TopicStep.Compaction.ONLY_HERE, List.of(5L), List.of(0L), true, false);
         assertThat(TopicStep.of(local, PROMOTED, false).toString()).contains("has compacted it", "--rewind");
         assertThat(TopicStep.of(local, PROMOTED, true)).isEqualTo(copyFrom(0, true));
     }

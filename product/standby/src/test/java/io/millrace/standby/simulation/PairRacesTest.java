@@ -189,12 +189,12 @@ class PairRacesTest {
                 .matches(topic -> topic.name().equals("table"));
     }
 
-    /** Its last record could be equal by chance, or compacted away, so the comparison of a leader proves nothing. */
+    /** Its last record could be equal by chance, compacted or purged, so the comparison of a leader proves nothing. */
     @ParameterizedTest
-    @CsvSource({"true, 0", "false, 2"})
-    void rewindCopiesACompactedTopicFromItsStartOnlyAfterOlderDisks(boolean hasOlderDisks, long keptEnd) {
+    @CsvSource({"compact, true, 0", "compact, false, 2", "delete, true, 0", "delete, false, 2"})
+    void rewindCopiesAnEqualTopicFromItsStartOnlyAfterOlderDisks(String policy, boolean hasOlderDisks, long keptEnd) {
         var table = new TopicPartition("table", 0);
-        east.createTopic("table", 1, Map.of(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT));
+        east.createTopic("table", 1, Map.of(TopicConfig.CLEANUP_POLICY_CONFIG, policy));
         assertThat(east.write(table, ModelLog.NO_TRANSACTION)).isTrue();
         run(west);
         ModelDisk older = east.disk.copy();

@@ -30,7 +30,7 @@ final class Following {
 
     private static final String UNKNOWN_HISTORY =
             "The primary has started from older disks, and compaction can hide which records it has lost."
-                    + " The copy is kept, also in a promotion. To copy the topic again, delete it here, but only while the link is following: a stopped link copies no topic anew.";
+                    + StatusReport.ADVICE_FOR_STOPS;
 
     private final Situation at;
     private final CopiedTopics topics;

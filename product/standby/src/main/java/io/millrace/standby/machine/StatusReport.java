@@ -31,6 +31,10 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 
 /** Derives the status of a cluster, and the refusals of a promotion, from its metadata and the findings of its director. Pure. */
 public final class StatusReport {
+    /** Follows the reason for which a copy has stopped. */
+    public static final String ADVICE_FOR_STOPS =
+            " The copy is kept, also in a promotion. To copy the topic again, delete it here, but only while the link is following: a stopped link copies no topic anew.";
+
     /** A failure is shown when it has lasted so long. An election on either side ends earlier. */
     private static final long PATIENCE_MS = 5_000;
 

@@ -19,6 +19,7 @@ import io.millrace.replication.follower.ReplicaId;
 import io.millrace.replication.partition.FollowerPosition;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionAppend;
+import io.millrace.standby.machine.StatusReport;
 import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogSlice;
@@ -53,8 +54,6 @@ final class CopiedPartition {
     private static final Logger LOG = LoggerFactory.getLogger(CopiedPartition.class);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long STOPPED_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final String ADVICE =
-            " The copy is kept, also in a promotion. To copy the topic again, delete it here, but only while the link is following: a stopped link copies no topic anew.";
     private static final CompletableFuture<Errors> NO_APPEND = CompletableFuture.completedFuture(Errors.NONE);
 
     private final Partition partition;
@@ -241,7 +240,8 @@ final class CopiedPartition {
     /** Stops the copy, and returns true, if it is longer than the primary's log. */
     private boolean stopsBehind(long primaryEnd) {
         if (primaryEnd < end) {
-            stop("The primary ends at offset " + primaryEnd + ", before the copy's end " + end + '.' + ADVICE);
+            stop("The primary ends at offset " + primaryEnd + ", before the copy's end " + end + '.'
+                    + StatusReport.ADVICE_FOR_STOPS);
         }
         return primaryEnd < end;
     }
@@ -258,7 +258,7 @@ final class CopiedPartition {
                 stop("The primary has another record at offset " + (end - 1)
                         + ". It has lost records, or has compacted them under an earlier policy, or this cluster has taken records after a start"
                         + " from older disks. This cluster may have the only copy of its records, which 'millrace backup PATH' saves."
-                        + ADVICE);
+                        + StatusReport.ADVICE_FOR_STOPS);
                 return Optional.empty();
             }
             unconfirmed = Optional.empty();
@@ -271,7 +271,8 @@ final class CopiedPartition {
         }
         if (mayHaveMissedTombstones(batches, tombstoneMs)) {
             lastingStop = Optional.of("The primary has compacted records behind offset " + end
-                    + " before they were copied, so this copy may have keys that are deleted." + ADVICE);
+                    + " before they were copied, so this copy may have keys that are deleted."
+                    + StatusReport.ADVICE_FOR_STOPS);
             var _ = staysStopped();
             return Optional.empty();
         }
@@ -283,7 +284,7 @@ final class CopiedPartition {
         // offsets of its records.
         long next = batches.isEmpty() ? primaryEnd : RawBatches.baseOffset(batches.getFirst());
         if (!batches.isEmpty() && next < end) {
-            stop("The copy ends at offset " + end + ", within a batch of the primary." + ADVICE);
+            stop("The copy ends at offset " + end + ", within a batch of the primary." + StatusReport.ADVICE_FOR_STOPS);
             return Optional.empty();
         }
         if (batches.isEmpty() && (sourceStart <= end || sourceStart < next)) {
@@ -344,7 +345,7 @@ final class CopiedPartition {
             if (open.size() > gapEnd - end) {
                 stop("The primary has deleted the offsets " + end + " to " + (gapEnd - 1)
                         + " before they were copied, so the results of " + open.size() + " transactions are unknown."
-                        + ADVICE);
+                        + StatusReport.ADVICE_FOR_STOPS);
                 return false;
             }
             LOG.warn(

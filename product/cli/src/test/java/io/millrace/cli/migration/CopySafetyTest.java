@@ -116,6 +116,24 @@ class CopySafetyTest {
     }
 
     @Test
+    void settingsOfAnExistingTopicDeleteNoRestoredRecord(@TempDir Path directory) throws Exception {
+        source.run("topic create kept.long kept.all -c retention.ms=-1");
+        source.produce("kept.long", "a");
+        source.produce("kept.all", "a");
+        source.run("backup " + directory + " --topic kept.*");
+        target.run("topic create kept.long -c retention.ms=1000");
+        target.run("topic create kept.all -c cleanup.policy=compact");
+        String restore = "restore --no-schemas " + directory;
+
+        assertThat(target.run(ExitCode.FAILED, restore)).contains("kept.all has cleanup.policy=compact in the target");
+
+        assertThat(target.run("config get --topic kept.long retention.ms")).contains("-1");
+        assertThat(target.read("kept.all")).isEmpty();
+        target.run(restore + " --topic kept.all --config cleanup.policy=delete");
+        assertThat(target.read("kept.all")).containsExactly("0:a");
+    }
+
+    @Test
     void refusesAnotherClusterAsTheSourceOfACopiedTopic(@TempDir Path directory) throws Exception {
         source.produce("orders", "a");
         migrate(ExitCode.DONE, "--topic orders");

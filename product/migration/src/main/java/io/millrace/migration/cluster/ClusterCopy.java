@@ -30,6 +30,9 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 
 /** Brings a Millrace cluster to the state of a snapshot. Each call copies only what is missing. Used by one thread. */
 public final class ClusterCopy {
+    private static final Set<String> RETENTION_KEYS =
+            Set.of(TopicConfig.RETENTION_MS_CONFIG, TopicConfig.RETENTION_BYTES_CONFIG);
+
     private final BatchSource source;
     private final String sourceId;
     private final StoppedTopics stopped;
@@ -112,23 +115,22 @@ public final class ClusterCopy {
 
     /**
      * Says that the source is a backup, which may be older than the target. Groups then keep their offsets, and topics the settings that were
-     * made for them. A topic with records also keeps its defaults, because an earlier retention would delete them. Call it before any copy.
+     * made for them. A topic with records also keeps its defaults. Of two retentions the longer applies, because the other would delete records. Call it before any copy.
      *
      * @param chosenKeys the settings that the user has chosen, which are set in any case
      */
     public void keepPresentState(Set<String> chosenKeys) {
         groups.keepOffsets();
         topics.keepSettings((topic, present, saved) -> !chosenKeys.contains(present.name())
-                && (withRecords.contains(topic)
-                        || present.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
-                        || shortensRetention(present, saved)));
+                && (RETENTION_KEYS.contains(present.name())
+                        ? isShorter(saved, present.value())
+                        : withRecords.contains(topic)
+                                || present.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG));
     }
 
     /** A negative value is no limit, so it counts as the largest. */
-    private static boolean shortensRetention(ConfigEntry present, String value) {
-        return Set.of(TopicConfig.RETENTION_MS_CONFIG, TopicConfig.RETENTION_BYTES_CONFIG)
-                        .contains(present.name())
-                && Long.compareUnsigned(Long.parseLong(value.strip()), Long.parseLong(present.value())) < 0;
+    private static boolean isShorter(String retention, String other) {
+        return Long.compareUnsigned(Long.parseLong(retention.strip()), Long.parseLong(other.strip())) < 0;
     }
 
     /** This comes before the comparison, whose advice would be to delete what may be the last copy of a lost primary. */

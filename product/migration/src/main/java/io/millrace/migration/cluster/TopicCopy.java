@@ -253,6 +253,7 @@ final class TopicCopy {
         for (ConfigEntry entry : present.entries()) {
             String saved = values.get(entry.name());
             if (saved != null && kept.contains(topic.name(), entry, saved)) {
+                requireSamePolicy(topic.name(), entry, saved);
                 warnings.add("Topic " + topic.name() + " keeps its own value instead of the saved " + entry.name() + '='
                         + values.remove(entry.name()) + ". 'millrace config set --topic NAME KEY=VALUE' changes it.");
                 withOwnSettings.add(topic.name());
@@ -262,6 +263,16 @@ final class TopicCopy {
         List<AlterConfigOp> changes = ResourceWriter.edits(values, resets);
         if (!changes.isEmpty()) {
             target.alterConfig(topic.name(), changes);
+        }
+    }
+
+    /** Each cleanup policy deletes records that the other keeps, so the user has to choose. */
+    private static void requireSamePolicy(String topic, ConfigEntry present, String saved) {
+        if (present.name().equals(TopicConfig.CLEANUP_POLICY_CONFIG) && !saved.equals(present.value())) {
+            throw MigrationException.ofTopic("Topic " + topic + " has cleanup.policy=" + present.value()
+                    + " in the target, and " + saved
+                    + " in the backup. Each can delete records that the other keeps. Choose one with --topic " + topic
+                    + " --config cleanup.policy=POLICY, or leave it out with --exclude " + topic + '.');
         }
     }
 

@@ -139,7 +139,7 @@ public final class StateParts {
     public static final StatePart<String, PairRole> PAIR_ROLES =
             part(29, "pair roles", NAME, PairRole.class, IN_NO_COPY);
 
-    /** Marks the topics that a forced promotion would leave without their part of some transactions. A mark outlasts the copy's deletion. */
+    /** Marks the topics that a forced promotion would leave without records of the saved cut. The deletion of a copy sets its mark. */
     public static final StatePart<String, Boolean> INCOMPLETE_COPIES =
             part(31, "incomplete copies", NAME, Boolean.class, IN_NO_COPY);
 

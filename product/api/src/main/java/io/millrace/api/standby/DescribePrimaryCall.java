@@ -40,7 +40,16 @@ public final class DescribePrimaryCall {
             long count,
             long settings,
             Optional<CopyProgress> progress,
-            Optional<Standing> standing) {}
+            Optional<Standing> standing) {
+        /**
+         * Whether this cluster has lost a state that the other one has copied, as after a start from older disks.
+         *
+         * @param other described with its progress, and before this one, because a standby raises both counts all the time
+         */
+        public boolean isOlderThanCopyIn(Primary other) {
+            return other.progress().filter(copied -> copied.count() > count).isPresent();
+        }
+    }
 
     /** @param formerSelection the topics that this cluster has copied from the one that asks, if it was promoted in its place */
     public record Standing(RoleEpoch epoch, PairRole.Kind kind, Optional<StandbyStatus.Selection> formerSelection) {}

@@ -2,6 +2,7 @@ package io.millrace.api.standby;
 
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.protocol.operation.OperationType;
+import io.millrace.system.Amounts;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -35,7 +36,9 @@ public record StandbyStatus(
     /** The cluster is no standby. */
     public static final String NONE = "none";
 
+    /** Of the link, or of a topic whose copy has not begun. */
     public static final String STARTING = "starting";
+
     public static final String FOLLOWING = "following";
     public static final String PROMOTING = "promoting";
 
@@ -51,6 +54,12 @@ public record StandbyStatus(
     /** The problem of a former primary ends with this sentence while it copies nothing, and still has all its records. */
     public static final String ROLE_BACK_ADVICE =
             "To make this cluster the primary again, run 'millrace standby promote --force'.";
+
+    /** The problem of a link whose primary has started from older disks. */
+    public static final String LOST_HISTORY =
+            "The primary has lost metadata, and perhaps records, as after a start from an older copy of its disks. This cluster may have the only copy of them, so it copies and deletes nothing."
+                    + " To keep the records, topics, users and ACLs of this cluster, run 'millrace standby promote --force'."
+                    + " To take the primary's, delete all copied topics here, and run 'millrace standby create --from HOST:PORT' again.";
 
     public static final StandbyStatus NO_STANDBY = ofPrimary(new Peer(Peer.NONE, "", ""));
 
@@ -85,6 +94,11 @@ public record StandbyStatus(
 
         /** It takes records too. */
         public static final String PRIMARY = "primary";
+    }
+
+    /** Returns the reason why a cluster with these topics cannot follow a primary from older disks. */
+    public static String refusalOfOlderPrimary(List<String> topics) {
+        return LOST_HISTORY + " These topics are still here: " + Amounts.firstOf(topics, 20) + '.';
     }
 
     public static StandbyStatus ofPrimary(Peer peer) {

@@ -126,8 +126,18 @@ final class StandbyCreateCommand extends StandbySubcommand {
             StandbyStatus before = status(admin);
             new OwnNames(admin, own, before, link).requireGroupsKept(primary);
             OwnNames.uncopiedGroups(primary, link).ifPresent(this::warn);
-            if (rewinds) {
-                showRewind(admin, primary, own.clusterId(), link, omitted, before);
+            Primary ownSide =
+                    admin.call(DescribePrimaryCall.TYPE, new DescribePrimaryCall.Request(true, link.primaryId(), true));
+            Primary theirSide = primary.call(
+                    DescribePrimaryCall.TYPE, new DescribePrimaryCall.Request(true, own.clusterId(), true));
+            boolean hasOlderPrimary = theirSide.isOlderThanCopyIn(ownSide);
+            if (hasOlderPrimary) {
+                requireNoCopies(own, before);
+                warn(
+                        from
+                                + " has started from older disks. This cluster gives up the users, ACLs and settings that the primary has lost.");
+            } else if (rewinds) {
+                showRewind(admin, new RewindPreview(ownSide, theirSide, before), link, omitted);
             }
             if (!isConfirmed(
                     confirmation,
@@ -135,8 +145,8 @@ final class StandbyCreateCommand extends StandbySubcommand {
                             + (rewinds ? ", and lose the records that the primary lacks." : "."))) {
                 return ExitCode.DONE;
             }
-            Settings settings =
-                    admin.call(CreateStandbyCall.TYPE, new CreateStandbyCall.Request(link, List.of(), omitted));
+            Settings settings = admin.call(
+                    CreateStandbyCall.TYPE, CreateStandbyCall.Request.ofOperator(link, omitted, hasOlderPrimary));
             OwnNames.writableTopics(own, before, settings).ifPresent(this::warn);
             PairedClients.introduce(admin, own.clusterId(), primary, link).forEach(this::warn);
             PairedClients.passwords(link, settings.included().isEmpty(), described.users())
@@ -152,6 +162,17 @@ final class StandbyCreateCommand extends StandbySubcommand {
                     PairedClients.addresses(wayBack));
         }
         return ExitCode.DONE;
+    }
+
+    /** The brokers refuse that too, but a dry run does not ask them. */
+    private static void requireNoCopies(Primary own, StandbyStatus status) {
+        List<String> copies = status.topics().stream()
+                .map(StandbyStatus.Topic::name)
+                .filter(own.topics()::containsKey)
+                .toList();
+        if (!copies.isEmpty()) {
+            throw CliException.failed(StandbyStatus.refusalOfOlderPrimary(copies));
+        }
     }
 
     /** A former primary that has not been told of the promotion yet has no link from which omitted options could come. */
@@ -226,13 +247,8 @@ final class StandbyCreateCommand extends StandbySubcommand {
     }
 
     /** @param link with the patterns of the command, which replace those of a present link unless they are omitted */
-    private void showRewind(
-            ClusterAdmin admin,
-            ClusterAdmin primary,
-            String ownId,
-            StandbyLink link,
-            List<Setting> omitted,
-            StandbyStatus status) {
+    private void showRewind(ClusterAdmin admin, RewindPreview preview, StandbyLink link, List<Setting> omitted) {
+        StandbyStatus status = preview.status();
         boolean hasLink = !status.state().equals(StandbyStatus.NONE);
         Predicate<String> selection = StandbyLink.selection(
                 hasLink && omitted.contains(Setting.INCLUDED)
@@ -241,16 +257,16 @@ final class StandbyCreateCommand extends StandbySubcommand {
                 hasLink && omitted.contains(Setting.EXCLUDED)
                         ? status.selection().excluded()
                         : link.excluded());
-        Map<String, Long> surplus = new RewindPreview(
-                        admin.call(
-                                DescribePrimaryCall.TYPE,
-                                new DescribePrimaryCall.Request(true, link.primaryId(), false)),
-                        primary.call(DescribePrimaryCall.TYPE, new DescribePrimaryCall.Request(true, ownId, false)),
-                        status)
-                .surplus(new OffsetReader(admin), selection);
+        Map<String, Long> surplus = preview.surplus(new OffsetReader(admin), selection);
         if (!surplus.isEmpty()) {
-            surplus.forEach((topic, records) ->
-                    err().println("Records that only this cluster has in " + topic + ": " + records));
+            if (preview.isFromOlderDisks()) {
+                err().println(
+                                "This cluster has started from older disks, so its records can differ from the primary's at any offset."
+                                        + " The rewind puts all of them aside, and copies each topic from its start. That needs disk space for both.");
+            }
+            String label =
+                    preview.isFromOlderDisks() ? "Records to put aside in " : "Records that only this cluster has in ";
+            surplus.forEach((topic, records) -> err().println(label + topic + ": " + records));
             err().println(
                             "The numbers include the markers of transactions. The brokers keep the records as unknown logs, one for each partition. That of a compacted topic also has the records that both clusters have. 'millrace topic unknown' names them, and 'millrace topic adopt ID --as NAME' makes a topic of each."
                                     + " Records in tiered storage cannot be put aside: such a topic keeps them and stops, and 'millrace standby status' names it.");

@@ -103,10 +103,18 @@ abstract class StandbySubcommand extends ResultCommand {
                     ? "The standby is starting, and does not know yet what a forced promotion can lose."
                     : "This cluster does not know up to which moment its copy is complete, as during the first copy. So a forced promotion may lose any record.";
         }
+        if (!status.topics().isEmpty() && status.topics().equals(status.stoppedTopics())) {
+            return "All topics have stopped, so a forced promotion loses what the primary has taken since then, and the transactions that were open.";
+        }
+        boolean splitsTransactions = status.refusals().stream()
+                .anyMatch(refusal -> refusal.reason().contains(StandbyStatus.Refusal.PARTIAL_OPTION));
         return records + " what was written in the last "
                 + Amounts.duration(Math.ceilDiv(status.lagMs(), 1_000) * 1_000)
                 + (status.stoppedTopics().isEmpty()
                         ? "."
-                        : ", and all that the stopped topics have got since they stopped. A transaction that wrote to a stopped topic would lack those records, but keep its other records and its offsets.");
+                        : ", and all that the stopped topics have got since they stopped.")
+                + (splitsTransactions
+                        ? " A transaction that wrote to an incomplete topic would lack those records, but keep its other records and its offsets."
+                        : "");
     }
 }

@@ -72,8 +72,7 @@ final class DeletedTopicCommands {
             deleted = deleted.without(sameName.getFirst().id());
         }
         deleted = withinLimits(image, deleted, topic.id(), command.maxHeapBytes());
-        return ImageBuilder.of(image)
-                .withoutTopic(topic)
+        return StandbyCommands.withoutTopic(image, topic)
                 .deleted(DeletedReplicas.isRestorable(kept) ? deleted : deleted.without(topic.id()))
                 .done();
     }

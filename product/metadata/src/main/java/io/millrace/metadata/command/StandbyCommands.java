@@ -10,6 +10,7 @@ import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.StateParts;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.standby.CopyMark;
+import io.millrace.metadata.standby.CopyRow;
 import io.millrace.metadata.state.StatePart;
 import io.millrace.metadata.state.StateScope.Single;
 import java.util.Optional;
@@ -46,6 +47,20 @@ final class StandbyCommands {
             image.topic(change.topicId()).ifPresent(topic -> mark(image, next, topic, change));
         }
         return next.done();
+    }
+
+    /** Removes a topic. The name of a copy stays marked until a cut covers its new copy, so that no promotion silently lacks a topic that the primary has. */
+    static ImageBuilder withoutTopic(ClusterImage image, TopicImage topic) {
+        ImageBuilder next = ImageBuilder.of(image).withoutTopic(topic);
+        boolean isDeletedOnPrimary = image.state()
+                .get(StateParts.COPY_ROWS, topic.name())
+                .filter(row -> row.state() == CopyRow.State.DELETED)
+                .isPresent();
+        return StandbyMarks.storesRoles(image)
+                        && StandbyMarks.of(image, topic.name()).isReadOnly()
+                        && !isDeletedOnPrimary
+                ? next.state(StateParts.INCOMPLETE_COPIES.set(topic.name(), true))
+                : next;
     }
 
     /**

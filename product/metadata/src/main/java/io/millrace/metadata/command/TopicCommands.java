@@ -112,10 +112,10 @@ final class TopicCommands {
     }
 
     static Applied delete(ClusterImage image, DeleteTopic command) {
-        ImageBuilder next = ImageBuilder.of(image).deleted(image.deleted().without(command.id()));
-        return image.deleted().topic(command.id()).isPresent()
-                ? next.done()
-                : next.withoutTopic(require(image, command.id())).done();
+        ImageBuilder next = image.deleted().topic(command.id()).isPresent()
+                ? ImageBuilder.of(image)
+                : StandbyCommands.withoutTopic(image, require(image, command.id()));
+        return next.deleted(image.deleted().without(command.id())).done();
     }
 
     static Applied createPartitions(ClusterImage image, CreatePartitions command) {

@@ -7,13 +7,18 @@ import java.util.List;
  * are fields of the response to DescribePrimary.
  *
  * @param count the primary's number of copies when its metadata was copied. 0 accepts any
- * @param state a digest of that metadata
+ * @param state a digest of that metadata. 0 until it is first copied after {@code standby create}
  * @param digests of the names of the copied users, ACLs, quotas and settings. Only these are removed when the primary lacks them
  * @param completeMs a time at which this cluster had all records, or at which its first copy began. 0 if there is none
  */
 public record CopyProgress(String primaryId, long count, long state, List<Long> digests, long completeMs) {
     public CopyProgress {
         digests = List.copyOf(digests);
+    }
+
+    /** Whether the metadata has not been copied since the link was created, or created again. */
+    public boolean isNew() {
+        return count == 0 || state == 0;
     }
 
     public CopyProgress withMetadata(long newCount, long newState, List<Long> newDigests) {

@@ -232,7 +232,14 @@ final class CopiedTopics {
                                     + ". To copy the new one now, delete it here.")
                             : new TopicNote(CopyRow.State.DELETED, cause + ". " + kept + '.', cause + '.', 0));
         }
-        return at.storeNewer(changes, () -> due.isEmpty() ? then.get() : new Step.DeleteTopics(due, then));
+        // The deletion of a copy marks it as incomplete, but the primary no longer has these topics either.
+        List<StateChange<?, ?>> complete = due.stream()
+                .filter(topic -> !at.newerState().has(StateParts.INCOMPLETE_COPIES, topic.name()))
+                .<StateChange<?, ?>>map(topic -> StateParts.INCOMPLETE_COPIES.remove(topic.name()))
+                .toList();
+        return at.storeNewer(
+                changes,
+                () -> due.isEmpty() ? then.get() : new Step.DeleteTopics(due, () -> at.storeNewer(complete, then)));
     }
 
     private Step readStarts(List<TopicDefinition> copies, Map<String, TopicNote> notes, Supplier<Step> then) {

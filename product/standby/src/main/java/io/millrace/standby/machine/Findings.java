@@ -25,6 +25,9 @@ public final class Findings {
 
     Map<TopicPartition, Long> primaryEnds = Map.of();
 
+    /** By name. */
+    Map<String, UncopiedTopic> uncopied = Map.of();
+
     /** Empty until the topics have been compared with the primary's. The stored rows count until then. */
     Optional<Map<String, TopicNote>> notes = Optional.empty();
 
@@ -89,6 +92,7 @@ public final class Findings {
         copy.ownEnds = ownEnds;
         copy.ownEndsNumber = ownEndsNumber;
         copy.primaryEnds = primaryEnds;
+        copy.uncopied = uncopied;
         copy.notes = notes;
         copy.stopped = stopped;
         copy.groupsBehind = groupsBehind;

@@ -29,8 +29,7 @@ final class Following {
     private static final long RENEWAL_MS = 30_000;
 
     private static final String UNKNOWN_HISTORY =
-            "The primary has started from older disks, and compaction can hide which records it has lost."
-                    + StatusReport.ADVICE_FOR_STOPS;
+            "The primary has started from older disks. The copy is kept, also in a promotion. To copy the topic again, delete it here.";
 
     private final Situation at;
     private final CopiedTopics topics;
@@ -64,8 +63,8 @@ final class Following {
         if (at.link.phase() == StandbyLink.Phase.FOLLOWING) {
             planned.forget();
         }
-        if (at.progress().count() == 0) {
-            refresh(); // an operator has created the link again, perhaps to accept a primary from older disks
+        if (at.progress().isNew()) {
+            refresh();
         }
         boolean withMetadata = at.now.steadyMs() >= metadataDueMs;
         return cuts.measureOwn(() ->
@@ -98,24 +97,21 @@ final class Following {
         }
         Supplier<Step> follow =
                 () -> PeerContact.requireHistory(at, primary.count(), () -> follow(primary, withMetadata));
-        // The leaders go on copying records from a primary that has lost metadata, but no topic is examined.
         return measurePrimary(
                 primary,
                 () -> primary.count() < at.progress().count()
-                        ? holdPromoted(primary, () -> stopCompacted(() -> cuts.startGroups(primary, follow)))
+                        ? holdPromoted(primary, () -> stopCopies(() -> cuts.startGroups(primary, follow)))
                         : follow.get());
     }
 
     /**
-     * A leader finds lost records by the last batch of its copy, but the primary may have compacted that offset away. So these copies stay
-     * stopped, also if an operator accepts the primary.
+     * Stops all copies for good. A leader finds lost records only by the last batch of its copy, which the primary may have compacted, purged or
+     * written again.
      */
-    private Step stopCompacted(Supplier<Step> then) {
+    private Step stopCopies(Supplier<Step> then) {
         return at.store(
                 CopyQueries.partitions(CopyQueries.marked(at.image(), CopyMark::isCopy)).stream()
-                        .filter(partition -> at.mayBeCompacted(partition.topic())
-                                && at.found.ownEnds.getOrDefault(partition, 1L) > 0
-                                && !at.image().state().has(StateParts.COPY_STOPS, partition))
+                        .filter(partition -> !at.image().state().has(StateParts.COPY_STOPS, partition))
                         .<StateChange<?, ?>>map(partition -> StateParts.COPY_STOPS.set(partition, UNKNOWN_HISTORY))
                         .toList(),
                 then);
@@ -143,11 +139,17 @@ final class Following {
             asked.addAll(CopyQueries.partitions(topic.name(), count));
             CopyQueries.partitions(topic).stream().skip(count).forEach(partition -> known.put(partition, 0L));
         }
-        return at.offsets(Step.Side.OTHER, Step.Bound.END, asked, ends -> {
-            asked.forEach(partition -> Optional.ofNullable(at.found.primaryEnds.get(partition))
-                    .ifPresent(end -> known.put(partition, end)));
-            known.putAll(ends);
+        Map<String, DescribePrimaryCall.Source> uncopied =
+                Maps.filterKeys(topics.covered(primary), name -> !CopyQueries.isCopyOf(at.image(), name, primary));
+        List<TopicPartition> all = new ArrayList<>(asked);
+        uncopied.forEach((name, source) -> all.addAll(CopyQueries.partitions(name, source.partitions())));
+        return at.offsets(Step.Side.OTHER, Step.Bound.END, all, ends -> {
+            asked.forEach(
+                    partition -> Optional.ofNullable(ends.getOrDefault(partition, at.found.primaryEnds.get(partition)))
+                            .ifPresent(end -> known.put(partition, end)));
             at.found.primaryEnds = known;
+            at.found.uncopied =
+                    Map.copyOf(Maps.transformEntries(uncopied, (name, source) -> UncopiedTopic.of(name, source, ends)));
             return then.get();
         });
     }
@@ -175,12 +177,26 @@ final class Following {
                                 () -> topics.update(
                                         primary,
                                         wanted,
-                                        () -> policies.copy(primary, () -> {
-                                            metadataDueMs = at.now.steadyMs() + METADATA_INTERVAL_MS;
-                                            return at.link.phase() == StandbyLink.Phase.FOLLOWING
-                                                    ? cleanupLimits.raise(topics.running(primary), then)
-                                                    : then.get();
-                                        })))));
+                                        () -> policies.copy(
+                                                primary,
+                                                () -> endOlderDisks(primary, () -> {
+                                                    metadataDueMs = at.now.steadyMs() + METADATA_INTERVAL_MS;
+                                                    return at.link.phase() == StandbyLink.Phase.FOLLOWING
+                                                            ? cleanupLimits.raise(topics.running(primary), then)
+                                                            : then.get();
+                                                }))))));
+    }
+
+    /**
+     * A former primary from older disks takes the count that the other cluster remembers, once it has no log from those disks. Otherwise that
+     * cluster could not follow it after the next failover.
+     */
+    private Step endOlderDisks(Primary primary, Supplier<Step> then) {
+        List<StateChange<?, ?>> changes = TopicAdoption.lostCount(at, primary).stream()
+                .filter(_ -> !TopicAdoption.hasSharedTopics(at, primary))
+                .<StateChange<?, ?>>map(count -> StateParts.COPY_COUNTS.set(primary.clusterId(), count))
+                .toList();
+        return at.store(changes, then);
     }
 
     /** Adds the topics that leaders have stopped to those that this machine has. */

@@ -3,6 +3,7 @@ package io.millrace.standby.machine;
 import io.millrace.api.standby.AnnounceRoleCall;
 import io.millrace.api.standby.CreateStandbyCall;
 import io.millrace.api.standby.PromoteStandbyCall;
+import io.millrace.api.standby.StandbyStatus;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.MarkChange;
@@ -41,14 +42,39 @@ public final class PairRules {
                 || (own.kind() == Kind.PRIMARY && own.epoch().number() > 0);
         CopyProgress stored = StandbyMarks.progress(image, link.primaryId());
         boolean isFirst = StandbyMarks.link(image).isEmpty() && !link.rewinds();
+        if (request.hasOlderPrimary()) {
+            requireNoTopics(image, link);
+        }
+        // The count stays, so that the director notices older disks also at a new address. A switch makes both clusters
+        // equal.
+        long count = request.hasOlderPrimary() || isSwitch(request) ? 0 : stored.count();
         return List.of(
-                StandbyMarks.store((isFirst ? stored.completeAt(nowMs) : stored).withMetadata(0, 0, stored.digests())),
+                StandbyMarks.store(
+                        (isFirst ? stored.completeAt(nowMs) : stored).withMetadata(count, 0, stored.digests())),
                 change(
                         image,
                         link.primaryId(),
                         Optional.of(link),
                         hold(image, link, request.heldTopicIds(), wasPrimary),
                         next));
+    }
+
+    /** Below feature level 12, the request of a planned switch has no epoch. */
+    private static boolean isSwitch(CreateStandbyCall.Request request) {
+        return request.switchEpoch().isPresent() || !request.heldTopicIds().isEmpty();
+    }
+
+    /** The logs of an older primary can differ from those of this cluster at any offset, and no comparison of last records would show that. */
+    private static void requireNoTopics(ClusterImage image, StandbyLink link) {
+        Predicate<String> selection = link.selection();
+        List<String> names = CopyQueries.marked(image, _ -> true).stream()
+                .map(TopicImage::name)
+                .filter(name ->
+                        selection.test(name) || StandbyMarks.of(image, name).isReadOnly())
+                .toList();
+        if (!names.isEmpty()) {
+            throw new PolicyViolationException(StandbyStatus.refusalOfOlderPrimary(names));
+        }
     }
 
     /** Returns the link of a request, with the present values for the settings that it omits. */

@@ -3,6 +3,7 @@ package io.millrace.standby.machine;
 import io.millrace.api.standby.AnnounceRoleCall;
 import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.api.standby.DescribePrimaryCall.Primary;
+import io.millrace.api.standby.StandbyStatus;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.standby.CopyProgress;
 import io.millrace.metadata.standby.PairRole;
@@ -67,8 +68,8 @@ final class PeerContact {
     }
 
     /**
-     * Raises the count in both clusters, so that older disks of the primary are recognised from now on. Ends the round if an operator has created
-     * the link again, because the metadata is then copied first.
+     * Raises the count in both clusters, so that older disks of the primary are recognised from now on. Ends the round if an operator has accepted
+     * such disks, because the metadata is then copied first.
      *
      * @param then gets the primary's count, which stays as it is if the primary has lost metadata
      */
@@ -89,10 +90,6 @@ final class PeerContact {
 
     /** Continues unless the primary has lost metadata that this cluster has copied. */
     static Step requireHistory(Situation at, long primaryCount, Supplier<Step> then) {
-        return primaryCount >= at.progress().count()
-                ? then.get()
-                : Step.End.blocked(
-                        "The primary has lost metadata, and perhaps records, as after a start from an older copy of its disks. Only new records are copied, and nothing is deleted."
-                                + " To keep the records, topics, users and ACLs of this cluster, run 'millrace standby promote --force'. To take the primary's, run 'millrace standby create --from HOST:PORT' again");
+        return primaryCount >= at.progress().count() ? then.get() : Step.End.blocked(StandbyStatus.LOST_HISTORY);
     }
 }

@@ -101,11 +101,11 @@ final class PolicyFollowing {
     Step count(Primary primary, Supplier<Step> then) {
         CopyProgress stored = at.progress();
         long state = state(primary);
-        if (stored.count() > 0 && state == stored.state()) {
+        if (!stored.isNew() && state == stored.state()) {
             return then.get();
         }
         // A former primary has all that its standby had copied, and removes what that has removed since.
-        Optional<CopyProgress> handedOver = primary.progress().filter(_ -> stored.count() == 0);
+        Optional<CopyProgress> handedOver = primary.progress().filter(_ -> stored.isNew());
         List<Long> digests = Stream.of(
                         stored.digests().stream(),
                         digests(primary).stream(),
@@ -133,7 +133,7 @@ final class PolicyFollowing {
                 .flatMap(DescribePrimaryCall.Standing::formerSelection)
                 .filter(former -> former.included().isEmpty())
                 .isPresent();
-        return at.link.rewinds() && hadAll && at.progress().count() == 0
+        return at.link.rewinds() && hadAll && at.progress().isNew()
                 ? names(own, Descriptions.credentials(at.image())).filter(CopiedEntries::givesAccess)
                 : Stream.empty();
     }

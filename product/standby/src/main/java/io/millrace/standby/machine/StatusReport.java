@@ -33,7 +33,7 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 public final class StatusReport {
     /** Follows the reason for which a copy has stopped. */
     public static final String ADVICE_FOR_STOPS =
-            " The copy is kept, also in a promotion. To copy the topic again, delete it here, but only while the link is following: a stopped link copies no topic anew.";
+            " The copy is kept, also in a promotion. To copy the topic again, delete it here while the link is following.";
 
     /** A failure is shown when it has lasted so long. An election on either side ends earlier. */
     private static final long PATIENCE_MS = 5_000;
@@ -179,9 +179,9 @@ public final class StatusReport {
             refusals.add(new Refusal(
                     true,
                     false,
-                    "Transactions would be visible in part, because these topics are not complete up to the same moment as the others: "
+                    "These topics are not complete up to the same moment as the others, because their copies have stopped, began late, or were deleted here: "
                             + names(incomplete.stream())
-                            + ". See 'millrace standby status'. If the primary is lost, add --force "
+                            + ". They would lack records, and transactions could be visible in part. See 'millrace standby status'. If the primary is lost, add --force "
                             + Refusal.PARTIAL_OPTION + '.'));
         }
         List<String> undecided = image.state().keys(StateParts.COPY_DELAYS).stream()
@@ -215,6 +215,8 @@ public final class StatusReport {
         CopyQueries.marked(image, CopyMark::isReadOnly)
                 .forEach(topic -> rows.put(
                         topic.name(), row(image, found, topic, notes.getOrDefault(topic.name(), TopicNote.NONE))));
+        Maps.filterEntries(found.uncopied, each -> each.getValue().needsRow(StandbyMarks.of(image, each.getKey())))
+                .forEach((name, topic) -> rows.put(name, topic.row(name)));
         Maps.filterValues(notes, TopicNote::isStopped)
                 .forEach((name, note) -> rows.put(name, StandbyStatus.Topic.stopped(name, note.problem())));
         return List.copyOf(rows.values());

@@ -7,6 +7,7 @@ import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.standby.CopyMark;
+import io.millrace.metadata.standby.CopyProgress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -113,7 +114,7 @@ record TopicAdoption(
                         .map(partition -> CopyQueries.uploaded(at.image(), topic, partition.partition()))
                         .toList(),
                 isSelected.test(topic.name()),
-                isFromOlderDisks());
+                lostCount(at, primary).isPresent());
         Optional<DescribePrimaryCall.Source> source =
                 Optional.ofNullable(primary.topics().get(topic.name()));
         return new Decided(
@@ -130,11 +131,20 @@ record TopicAdoption(
         return uncompacted.contains(topic) ? TopicStep.Compaction.ONLY_HERE : TopicStep.Compaction.BOTH;
     }
 
-    /** The primary was the standby of this cluster, and remembers the count that this cluster had reached. */
-    private boolean isFromOlderDisks() {
+    /** Returns the count that the primary remembers from its time as the standby, if this cluster has since started from older disks. */
+    static Optional<Long> lostCount(Situation at, Primary primary) {
         return primary.progress()
-                .filter(known -> known.count() > Descriptions.count(at.image(), primary.clusterId()))
-                .isPresent();
+                .map(CopyProgress::count)
+                .filter(count -> count > Descriptions.count(at.image(), primary.clusterId()));
+    }
+
+    /** Whether a topic of this cluster is no copy, but would keep some of its records if it became one. */
+    static boolean hasSharedTopics(Situation at, Primary primary) {
+        return CopyQueries.marked(at.image(), mark -> !mark.isCopy()).stream()
+                .anyMatch(topic -> Optional.ofNullable(primary.topics().get(topic.name()))
+                        .filter(source -> TopicStep.sharesHistory(
+                                topic.id().toString(), StandbyMarks.of(at.image(), topic.name()), source))
+                        .isPresent());
     }
 
     private static List<TopicImage> usedCopies(List<Decided> decided) {

@@ -46,21 +46,25 @@ sealed interface TopicStep {
             List<Long> uploaded,
             boolean isSelected,
             boolean isFromOlderDisks) {
-        /** Whether the two topics have been copies of each other. */
         boolean sharesHistory(DescribePrimaryCall.Source source) {
-            return source.promotedFrom().equals(id) || isPromotedFrom(source);
-        }
-
-        private boolean isPromotedFrom(DescribePrimaryCall.Source source) {
-            return mark.rewind().isPromotion() && mark.sourceId().equals(source.id());
+            return TopicStep.sharesHistory(id, mark, source);
         }
 
         /** Returns the offset up to which both have the same records. The later promotion counts, which has the higher leader epoch. */
         long sharedEnd(DescribePrimaryCall.Source source, int index) {
-            return isPromotedFrom(source) && mark.rewind().leaderEpoch() > source.leaderEpoch()
+            return isPromotedFrom(mark, source) && mark.rewind().leaderEpoch() > source.leaderEpoch()
                     ? mark.rewind().endOf(index, -1).orElse(0)
                     : source.sharedEnd(id, index);
         }
+    }
+
+    /** Whether a topic of this cluster and one of the primary have been copies of each other. */
+    static boolean sharesHistory(String id, CopyMark mark, DescribePrimaryCall.Source source) {
+        return source.promotedFrom().equals(id) || isPromotedFrom(mark, source);
+    }
+
+    private static boolean isPromotedFrom(CopyMark mark, DescribePrimaryCall.Source source) {
+        return mark.rewind().isPromotion() && mark.sourceId().equals(source.id());
     }
 
     /**

@@ -10,6 +10,7 @@ import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.ReadOnly;
 import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.StateParts;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.codec.CommandCodec;
 import io.millrace.metadata.command.CommandProcessor;
@@ -281,6 +282,7 @@ final class ModelCluster {
                 || link().filter(StandbyLink::copies).isEmpty()
                 || !pair.reaches(this)
                 || source == null
+                || image().state().has(StateParts.COPY_STOPS, partition)
                 || !other().image()
                         .topic(partition.topic())
                         .orElseThrow()

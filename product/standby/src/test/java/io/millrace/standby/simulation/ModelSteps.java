@@ -68,7 +68,8 @@ final class ModelSteps {
     Supplier<Step> execute(Step step) {
         return switch (step) {
             case Step.End end -> () -> end;
-            case Step.Submit each -> after(() -> each.commands().forEach(own::apply), each.then());
+            case Step.Submit each ->
+                after(() -> each.commands().stream().filter(this::isApplied).forEach(own::apply), each.then());
             case Step.Describe each -> with(describe(each.request()), each.then());
             case Step.ReadStatus each -> with(at(each.side()).director.status(), each.then());
             case Step.Probe each ->
@@ -142,6 +143,13 @@ final class ModelSteps {
     private static Supplier<Step> after(Runnable effect, Supplier<Step> then) {
         effect.run();
         return then;
+    }
+
+    /** The planted fault also leaves the copies running after older disks. */
+    private boolean isApplied(MetadataCommand command) {
+        return pair.bug != PairBug.RISK_IS_NOT_MEASURED_AFTER_OLDER_DISKS
+                || !(command instanceof MetadataCommand.ChangeState change)
+                || change.changes().stream().noneMatch(each -> each.part().equals(StateParts.COPY_STOPS));
     }
 
     private ModelCluster other() {

@@ -130,7 +130,6 @@ final class PairChecks {
 
     void creating(ModelCluster standby, StandbyLink link) {
         selection = link.selection();
-        hasMixedHistories |= hasOlderPrimary;
         maySplit |= standby.link().isEmpty();
         disturbed();
     }

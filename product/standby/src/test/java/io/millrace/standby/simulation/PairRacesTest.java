@@ -16,85 +16,24 @@ import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.standby.machine.GroupProgress;
 import io.millrace.standby.machine.PairRules;
 import io.millrace.standby.machine.Step;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Has the cases that a transcript cannot show: events between steps that only read, the times of such steps, and stored notes. */
-class PairRacesTest {
-    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
-
-    private final SimulatedPair pair = new SimulatedPair(PairBug.NONE, FeatureLevel.TYPED_STATE, null);
-    private final ModelCluster east = pair.east;
-    private final ModelCluster west = pair.west;
-
-    @BeforeEach
-    void createStandby() {
-        east.createTopic(ORDERS.topic(), 1, Map.of());
-        assertThat(east.write(ORDERS, ModelLog.NO_TRANSACTION)).isTrue();
-        pair.create(west, List.of(), 60_000, false);
-    }
-
-    /** Runs a round of west in which no time passes, and returns its steps. */
-    private List<Step> round() {
-        west.copyAllRecords();
-        List<Step> steps = new ArrayList<>();
-        boolean hasEnded;
-        do {
-            hasEnded = west.director.advance(false);
-            steps.add(west.director.nextStep());
-        } while (!hasEnded);
-        pair.checks.afterEvent();
-        return steps;
-    }
-
-    private List<Step> rounds() {
-        List<Step> steps = new ArrayList<>();
-        for (int count = 0; count < 10; count++) {
-            steps.addAll(round());
-        }
-        return steps;
-    }
-
-    /** Runs west until it is about to execute such a step. */
-    private void runUntil(Predicate<Step> isNext) {
-        for (int steps = 0; !isNext.test(west.director.nextStep()); steps++) {
-            assertThat(steps).isLessThan(2_000);
-            if (west.director.advance(false)) {
-                west.copyAllRecords();
-            }
-        }
-    }
-
+class PairRacesTest extends PairCase {
     private void commitInNewTopic(String name) {
         long transaction = pair.nextId();
         east.createTopic(name, 1, Map.of());
         assertThat(east.write(new TopicPartition(name, 0), transaction)).isTrue();
         assertThat(east.write(ORDERS, transaction)).isTrue();
         assertThat(east.end(transaction, ModelLog.Type.COMMIT)).isTrue();
-    }
-
-    private void loseOnlyLogs(ModelDisk older) {
-        older.image = east.image();
-        pair.startFromOlderDisks(east, older);
-        assertThat(pair.hasLostHistory(west)).isFalse();
-    }
-
-    private void beginSwitch() {
-        var _ = rounds();
-        pair.promote(west, new PromoteStandbyCall.Request(false));
-    }
-
-    private StandbyLink.Phase phase() {
-        return west.link().orElseThrow().phase();
     }
 
     @Test
@@ -107,111 +46,6 @@ class PairRacesTest {
             west.copyAllRecords();
         }
         assertThat(west.director.status().lagMs()).isBetween(0L, 25_000L);
-    }
-
-    /** The primary has lost only logs, and the director takes a cut before a leader has noticed the shorter log. */
-    @Test
-    void forcedPromotionKeepsTheTransactionsThatAPrimaryFromOlderDisksHasLost() {
-        var _ = rounds();
-        ModelDisk older = east.disk.copy();
-        long transaction = pair.nextId();
-        assertThat(east.write(ORDERS, transaction)).isTrue();
-        assertThat(east.end(transaction, ModelLog.Type.COMMIT)).isTrue();
-        east.writeMarkers(Integer.MAX_VALUE);
-        var _ = rounds();
-        loseOnlyLogs(older);
-
-        west.director.finishRound();
-        west.director.finishRound();
-        pair.promote(west, new PromoteStandbyCall.Request(true, true, false));
-        var _ = rounds();
-
-        assertThat(west.mark(ORDERS.topic()).isReadOnly()).isFalse();
-        assertThat(west.log(ORDERS).visible()).hasSize(2);
-    }
-
-    @Test
-    void refusesAPromotionIfAPrimaryFromOlderDisksHasAnotherTransactionAtTheSameOffsets() {
-        var _ = rounds();
-        ModelDisk older = east.disk.copy();
-        for (int history = 0; history < 2; history++) {
-            loseOnlyLogs(older);
-            long transaction = pair.nextId();
-            assertThat(east.write(ORDERS, transaction)).isTrue();
-            assertThat(east.end(transaction, ModelLog.Type.COMMIT)).isTrue();
-            east.writeMarkers(Integer.MAX_VALUE);
-            var _ = rounds();
-        }
-
-        assertThat(west.director.status().refusals(new PromoteStandbyCall.Request(true)))
-                .singleElement()
-                .matches(refusal -> refusal.reason().contains("visible in part"));
-    }
-
-    @Test
-    void olderDisksThatLackOnlyRecordsStopTheLinkAtItsLastCut() {
-        commit("billing", 0);
-        run(west);
-        ModelDisk older = east.disk.copy();
-        assertThat(east.write(ORDERS, ModelLog.NO_TRANSACTION)).isTrue();
-        commit("billing", 2);
-        west.copyAllRecords();
-        west.director.finishRound();
-        west.director.finishRound();
-
-        pair.startFromOlderDisks(east, older);
-        run(west);
-
-        assertThat(west.director.status().problem()).contains("has lost metadata");
-        assertThat(offsetInWest("billing")).isEqualTo(2);
-        assertThat(west.director.status().refusals(new PromoteStandbyCall.Request(true)))
-                .isEmpty();
-    }
-
-    @Test
-    void compactedCopyStaysStoppedWhenAnOperatorAcceptsOlderDisks() {
-        east.createTopic("table", 1, Map.of(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT));
-        assertThat(east.write(new TopicPartition("table", 0), ModelLog.NO_TRANSACTION))
-                .isTrue();
-        run(west);
-        ModelDisk older = east.disk.copy();
-        east.configure(ORDERS.topic(), Map.of(TopicConfig.SEGMENT_MS_CONFIG, "1000"));
-        run(west);
-        pair.startFromOlderDisks(east, older);
-        run(west);
-
-        pair.create(west, List.of(), 60_000, false);
-        run(west);
-
-        assertThat(west.director.status().problem()).isEmpty();
-        assertThat(west.director.status().stoppedTopics())
-                .singleElement()
-                .matches(topic -> topic.name().equals("table"));
-    }
-
-    /** Its last record could be equal by chance, compacted or purged, so the comparison of a leader proves nothing. */
-    @ParameterizedTest
-    @CsvSource({"compact, true, 0", "compact, false, 2", "delete, true, 0", "delete, false, 2"})
-    void rewindCopiesAnEqualTopicFromItsStartOnlyAfterOlderDisks(String policy, boolean hasOlderDisks, long keptEnd) {
-        var table = new TopicPartition("table", 0);
-        east.createTopic("table", 1, Map.of(TopicConfig.CLEANUP_POLICY_CONFIG, policy));
-        assertThat(east.write(table, ModelLog.NO_TRANSACTION)).isTrue();
-        run(west);
-        ModelDisk older = east.disk.copy();
-        assertThat(east.write(table, ModelLog.NO_TRANSACTION)).isTrue();
-        run(west);
-        if (hasOlderDisks) {
-            pair.startFromOlderDisks(east, older);
-            assertThat(east.write(table, ModelLog.NO_TRANSACTION)).isTrue();
-        }
-        pair.promote(west, new PromoteStandbyCall.Request(true));
-        run(west);
-
-        pair.create(east, List.of(), 60_000, true);
-        run(east);
-
-        assertThat(east.mark("table").rewind().offsets()).containsExactly(keptEnd);
-        assertThat(east.log(table).entries).isEqualTo(west.log(table).entries);
     }
 
     @Test
@@ -278,17 +112,6 @@ class PairRacesTest {
         assertThat(west.disk.groups).containsEntry("late", Map.of(fresh, position));
     }
 
-    private void commit(String group, long offset) {
-        assertThat(east.commit(group, ORDERS, new GroupProgress.Position(offset, "", List.of())))
-                .isTrue();
-    }
-
-    private long offsetInWest(String group) {
-        return Objects.requireNonNull(
-                        west.disk.groups.getOrDefault(group, Map.of()).get(ORDERS))
-                .offset();
-    }
-
     /** An offline partition of the primary prevents every cut, while the records of the others are copied. */
     @Test
     void newGroupIsStartedBeforeTheRoundAsksForACut() {
@@ -296,65 +119,6 @@ class PairRacesTest {
         commit("late", 1);
         runUntil(step -> step instanceof Step.TakeCut cut && cut.side() == Step.Side.OTHER);
         assertThat(offsetInWest("late")).isZero();
-    }
-
-    @Test
-    void olderDisksThatLackAGroupStopTheLinkButNotTheStartOfOtherGroups() {
-        var _ = rounds();
-        ModelDisk older = east.disk.copy();
-        commit("late", 1);
-        var _ = rounds();
-        pair.startFromOlderDisks(east, older);
-        commit("later", 1);
-        run(west);
-        assertThat(west.director.status().problem()).contains("has lost metadata");
-        assertThat(offsetInWest("late")).isEqualTo(1);
-        assertThat(offsetInWest("later")).isZero();
-    }
-
-    @Test
-    void groupsOfAStoppedTopicAreDeletedOnlyWithThoseOfThePrimary() {
-        commit("billing", 1);
-        var _ = rounds();
-        ModelDisk older = east.disk.copy();
-        assertThat(east.write(ORDERS, ModelLog.NO_TRANSACTION)).isTrue();
-        var _ = rounds();
-        loseOnlyLogs(older);
-        commit("console", 1);
-        var _ = rounds();
-        assertThat(west.director.status().stoppedTopics()).hasSize(1);
-        assertThat(offsetInWest("console")).isZero();
-
-        east.disk.groups.remove("console");
-        var _ = rounds();
-        assertThat(west.disk.groups).doesNotContainKey("console");
-        assertThat(offsetInWest("billing")).isEqualTo(1);
-        assertThat(rounds()).noneMatch(Step.Count.class::isInstance);
-    }
-
-    @Test
-    void olderDisksThatLackAResetStopTheLink() {
-        commit("billing", 1);
-        var _ = rounds();
-        ModelDisk older = east.disk.copy();
-        commit("billing", 0);
-        var _ = rounds();
-        pair.startFromOlderDisks(east, older);
-        run(west);
-        assertThat(west.director.status().problem()).contains("has lost metadata");
-        assertThat(offsetInWest("billing")).isZero();
-    }
-
-    @Test
-    void progressOfAGroupWritesNoMetadataAndItsLossOnlyRepeatsRecords() {
-        commit("billing", 0);
-        var _ = rounds();
-        ModelDisk older = east.disk.copy();
-        commit("billing", 1);
-        assertThat(rounds()).noneMatch(Step.Count.class::isInstance);
-        pair.startFromOlderDisks(east, older);
-        var _ = rounds();
-        assertThat(offsetInWest("billing")).isZero();
     }
 
     @Test
@@ -417,14 +181,6 @@ class PairRacesTest {
         var _ = rounds();
         assertThat(west.mark(ORDERS.topic()).isCopy()).isFalse();
         assertThat(west.log(ORDERS).entries).containsExactly(own);
-    }
-
-    private void run(ModelCluster standby) {
-        for (int count = 0; count < 10; count++) {
-            pair.nowMs += 1_000;
-            standby.copyAllRecords();
-            standby.director.finishRound();
-        }
     }
 
     /** The switch undoes the purge, which west has only delayed. */
@@ -508,6 +264,63 @@ class PairRacesTest {
             var _ = rounds();
         }
         assertThat(west.director.status().topics().getFirst().problem()).isEmpty();
+    }
+
+    @Test
+    void statusCountsATopicWhoseCopyHasNotBegun() {
+        var _ = rounds();
+        east.createTopic("late", 1, Map.of());
+        east.createTopic("empty", 1, Map.of());
+        assertThat(east.write(new TopicPartition("late", 0), ModelLog.NO_TRANSACTION))
+                .isTrue();
+
+        west.director.finishRound();
+
+        assertThat(west.image().topic("late")).isEmpty();
+        assertThat(west.director.status().topics())
+                .extracting(StandbyStatus.Topic::name)
+                .containsExactly("late", "orders");
+        assertThat(west.director.status().atRisk()).isEqualTo(1);
+        var _ = rounds();
+        assertThat(west.director.status().topics())
+                .hasSize(3)
+                .allMatch(topic -> topic.state().equals(StandbyStatus.FOLLOWING));
+        assertThat(west.director.status().atRisk()).isZero();
+    }
+
+    @Test
+    void promotionIsRefusedUntilADeletedCopyIsCopiedAgain() {
+        var _ = rounds();
+        pair.isLinkCut = true;
+        west.deleteTopic(ORDERS.topic());
+        var _ = rounds();
+        assertThatThrownBy(() -> pair.promote(west, new PromoteStandbyCall.Request(true)))
+                .hasMessageContaining("were deleted here: orders.");
+
+        pair.isLinkCut = false;
+        run(west);
+        assertThat(west.director.status().refusals()).isEmpty();
+    }
+
+    /** With a delay, the operator deletes the copy. Without one, the director does. */
+    @ParameterizedTest
+    @ValueSource(longs = {0, 60_000})
+    void promotionNeedsNoTopicThatThePrimaryHasDeleted(long keepMs) {
+        pair.create(west, List.of(), keepMs, false);
+        run(west);
+        east.deleteTopic(ORDERS.topic());
+        pair.nowMs += 5_000;
+        if (keepMs > 0) {
+            var _ = rounds();
+            pair.isLinkCut = true;
+            west.deleteTopic(ORDERS.topic());
+        }
+        runUntil(_ -> west.image().topic(ORDERS.topic()).isEmpty());
+        pair.isLinkCut = true;
+        var _ = rounds();
+
+        assertThat(west.director.status().refusals(new PromoteStandbyCall.Request(true)))
+                .isEmpty();
     }
 
     @Test
@@ -596,16 +409,6 @@ class PairRacesTest {
                         Step.End.class, end -> assertThat(end.problem()).contains("records: orders."));
     }
 
-    @Test
-    void stoppedCopyGoesOnIfThePrimaryReturnsFromDisksOnWhichItHasNotYielded() {
-        beginSwitch();
-        ModelDisk older = east.disk.copy();
-        runUntil(_ -> phase() == StandbyLink.Phase.STOPPED);
-        pair.startFromOlderDisks(east, older);
-        var _ = rounds();
-        assertThat(phase()).isEqualTo(StandbyLink.Phase.FOLLOWING);
-    }
-
     private void holdPrimary() {
         beginSwitch();
         runUntil(_ -> east.role().kind() == PairRole.Kind.YIELDING);
@@ -613,24 +416,10 @@ class PairRacesTest {
     }
 
     @Test
-    void switchIsAbandonedIfThePrimaryForgetsThatItHasYielded() {
-        beginSwitch();
-        runUntil(Step.Hold.class::isInstance);
-        ModelDisk older = east.disk.copy();
-        west.director.finishRound();
-        pair.startFromOlderDisks(east, older);
-
-        var _ = rounds();
-
-        assertThat(phase()).isEqualTo(StandbyLink.Phase.FOLLOWING);
-        assertThat(east.role().kind()).isEqualTo(PairRole.Kind.PRIMARY);
-    }
-
-    @Test
     void switchIsAbandonedIfAnOperatorMakesThePrimaryAStandby() {
         beginSwitch();
         StandbyLink back = west.link().orElseThrow().reversed(west.id, Map.of());
-        PairRules.create(east.image(), new CreateStandbyCall.Request(back, List.of(), List.of()), pair.nowMs)
+        PairRules.create(east.image(), CreateStandbyCall.Request.ofOperator(back, List.of(), false), pair.nowMs)
                 .forEach(east::apply);
 
         west.director.finishRound();

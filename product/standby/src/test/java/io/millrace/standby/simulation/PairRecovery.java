@@ -92,6 +92,9 @@ record PairRecovery(SimulatedPair pair, List<String> included) {
                 standby.deleteTopic(topic.name());
             }
         }
+        if (SimulatedPair.hasOlderPrimary(standby)) {
+            pair.deleteCopies(standby, included);
+        }
         pair.create(standby, included, 0, true);
     }
 

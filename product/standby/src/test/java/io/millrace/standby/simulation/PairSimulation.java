@@ -170,7 +170,7 @@ final class PairSimulation {
         }
     }
 
-    /** The older disks of a primary have all its records, so the copy of records goes on. */
+    /** The older disks of a primary have all its records. */
     private void loseLastSetting(ModelCluster cluster) {
         if (cluster.link().isEmpty() && pair.reaches(cluster) && !cluster.disk.logs.isEmpty()) {
             pair.trace(() -> cluster + " starts from disks that lack its last setting");
@@ -197,6 +197,9 @@ final class PairSimulation {
         } else if (choice < 19 && (choice < 14 || cluster.role().kind() == PairRole.Kind.DEPOSED)) {
             boolean rewinds = random.nextInt(4) > 0;
             pair.trace(() -> "create on " + cluster + (rewinds ? " with a rewind" : ""));
+            if (pair.hasLostHistory(cluster) && random.nextBoolean()) {
+                pair.deleteCopies(cluster, included);
+            }
             pair.create(cluster, included, random.nextBoolean() ? 0 : 5_000, rewinds);
         } else if (choice == 19 && !StandbyMarks.storesRoles(cluster.image())) {
             pair.trace(() -> "upgrade " + cluster);

@@ -1,11 +1,11 @@
 package io.millrace.standby.simulation;
 
 import io.millrace.api.standby.CreateStandbyCall;
+import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.api.standby.PromoteStandbyCall;
 import io.millrace.api.standby.StandbyStatus;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
-import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.standby.machine.Descriptions;
 import io.millrace.standby.machine.PairRules;
@@ -14,6 +14,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.Uuid;
@@ -73,10 +75,15 @@ final class SimulatedPair {
 
     /** Whether a standby can tell that its primary has started from older disks. */
     boolean hasLostHistory(ModelCluster standby) {
-        return standby.link().isPresent()
-                && Descriptions.count(standby.other().image(), standby.id)
-                        < StandbyMarks.progress(standby.image(), standby.other().id)
-                                .count();
+        return standby.link().isPresent() && hasOlderPrimary(standby);
+    }
+
+    /** Compares the counts as {@code standby create} does. */
+    static boolean hasOlderPrimary(ModelCluster standby) {
+        ModelCluster primary = standby.other();
+        return Descriptions.of(primary.image(), new DescribePrimaryCall.Request(false, standby.id, true))
+                .isOlderThanCopyIn(
+                        Descriptions.of(standby.image(), new DescribePrimaryCall.Request(false, primary.id, true)));
     }
 
     void trace(Supplier<String> event) {
@@ -111,10 +118,23 @@ final class SimulatedPair {
                 keepMs,
                 rewinds,
                 StandbyLink.Phase.FOLLOWING);
-        List<MetadataCommand> commands =
-                PairRules.create(standby.image(), new CreateStandbyCall.Request(link, List.of(), List.of()), nowMs);
+        List<MetadataCommand> commands = PairRules.create(
+                standby.image(),
+                CreateStandbyCall.Request.ofOperator(link, List.of(), hasOlderPrimary(standby)),
+                nowMs);
         checks.creating(standby, link);
         commands.forEach(standby::apply);
+    }
+
+    /** Deletes the topics that keep a standby from following a primary from older disks. */
+    void deleteCopies(ModelCluster standby, List<String> included) {
+        Predicate<String> selection = StandbyLink.selection(included, List.of());
+        for (String topic : new TreeSet<>(standby.disk.origins.keySet())) {
+            if (standby.mark(topic).isReadOnly() || selection.test(topic)) {
+                checks.deleting(standby, topic);
+                standby.deleteTopic(topic);
+            }
+        }
     }
 
     /** Runs {@code standby promote}, and throws the refusal of the broker. */

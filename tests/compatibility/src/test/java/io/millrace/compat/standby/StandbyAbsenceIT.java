@@ -81,6 +81,7 @@ class StandbyAbsenceIT {
             assertThat(standby.read("later")).containsExactly("only copy");
             awaitUsers(standby, "bob", "own");
 
+            standby.millrace("topic", "delete", "later", "--yes").assertSucceeded();
             standby.follow(primary);
             awaitUsers(standby, "ann", "own");
         }
@@ -119,7 +120,7 @@ class StandbyAbsenceIT {
     }
 
     @Test
-    void primaryFromOlderDisksIsNoticedByARecordAloneAndItsCompactedTopicStaysStopped() throws IOException {
+    void primaryFromOlderDisksIsNoticedByARecordAloneAndIsFollowedOnlyWithNewCopies() throws IOException {
         try (var primary = Region.single("absence-primary");
                 var standby = Region.single("absence-standby");
                 var producer = primary.clients().producer()) {
@@ -144,13 +145,24 @@ class StandbyAbsenceIT {
             Files.move(Path.of(data + "-earlier"), data);
             primary.startAgain();
 
-            standby.awaitStatus("The primary has lost metadata");
-            standby.follow(primary);
             standby.awaitStatus(
-                    ": following",
+                    "The primary has lost metadata",
                     "table: Partition 0: The primary has started from older disks",
-                    "orders: Partition 0: The primary ends");
+                    "orders: Partition 0: The primary has started from older disks");
+            assertThat(standby.millrace(
+                                    "standby",
+                                    "create",
+                                    "--from",
+                                    primary.cluster().bootstrap(),
+                                    "--rewind",
+                                    "--dry-run")
+                            .err())
+                    .contains("still here: orders, table.");
             standby.millrace("topic", "delete", "table", "orders", "--yes").assertSucceeded();
+            assertThat(standby.millrace("standby", "promote", "--force", "--yes")
+                            .err())
+                    .contains("were deleted here: orders, table.");
+            standby.follow(primary);
             standby.awaitCut();
             assertThat(standby.read("table")).containsExactly("value");
             assertThat(standby.read("orders")).containsExactly("a");

@@ -158,6 +158,21 @@ public final class ReadOnly {
                 : Optional.empty();
     }
 
+    /** Returns the reason why clients cannot delete or import schemas, or set their compatibility. A later copy would not undo that. */
+    public static Optional<String> schemaChanges(ClusterImage image) {
+        return StandbyMarks.link(image)
+                .filter(_ -> hasOnlyGuardingBrokers(image))
+                .map(link -> "This cluster is a standby, and copies the schemas from its primary. Make the change on "
+                        + link.primaryAddress()
+                        + ". If the primary is lost, run 'millrace standby promote --force' here first.");
+    }
+
+    /** Whether no broker runs version 1.2, which copies from the primary as any client would. */
+    public static boolean hasOnlyGuardingBrokers(ClusterImage image) {
+        return image.brokers().values().stream()
+                .allMatch(broker -> broker.featureLevels().contains(FeatureLevel.TYPED_STATE));
+    }
+
     /** Returns the message for a producer whose partition is read-only. */
     public static String recordsMessage(String topic) {
         return "The topic " + topic + " is read-only, because this cluster is a standby. Write to its primary.";

@@ -31,6 +31,7 @@ import io.millrace.queues.share.ShareEnvironment;
 import io.millrace.queues.share.ShareGroupSettings;
 import io.millrace.queues.share.ShareStateClient;
 import io.millrace.queues.state.ShareCoordinator;
+import io.millrace.registry.rest.StandbyGuard;
 import io.millrace.registry.route.LazyRegistry;
 import io.millrace.registry.state.RegistryCoordinator;
 import io.millrace.replication.Replicas;
@@ -177,7 +178,8 @@ final class CoordinatorSetup {
                                 GroupConfig.DEFAULTS.maxWaitingRequests(), () -> SchemasTopicRules.MESSAGE_BYTES_MAX),
                         metadata::image),
                 quotas,
-                () -> ReadOnly.schemas(metadata.image())));
+                new StandbyGuard(
+                        () -> ReadOnly.schemas(metadata.image()), () -> ReadOnly.schemaChanges(metadata.image()))));
     }
 
     /** Applies the dynamic settings of consumer groups. */

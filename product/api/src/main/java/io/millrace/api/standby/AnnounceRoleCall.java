@@ -5,7 +5,7 @@ import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.protocol.operation.OperationType;
 import java.util.List;
 
-/** Tells the other cluster of a pair about a new epoch of the roles. */
+/** Tells the other cluster of a pair about a new epoch of the roles, or about new addresses. */
 public final class AnnounceRoleCall {
     public static final OperationType<Request, OperationType.Empty> TYPE =
             OperationType.json("AnnounceRole", Request.class, OperationType.Empty.class);

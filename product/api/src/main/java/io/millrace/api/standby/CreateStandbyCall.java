@@ -16,16 +16,11 @@ public final class CreateStandbyCall {
      * @param omitted what stays as it is if there is a link already. So do its own groups, if the request has none
      * @param switchEpoch that of a planned switch, which holds only while the primary has this epoch. Empty in an operator's request, and below
      *     feature level 12
-     * @param hasOlderPrimary whether the primary has lost a state that this cluster has copied. This cluster then has to begin without topics
      */
     public record Request(
-            StandbyLink link,
-            List<String> heldTopicIds,
-            List<Setting> omitted,
-            Optional<RoleEpoch> switchEpoch,
-            boolean hasOlderPrimary) {
-        public static Request ofOperator(StandbyLink link, List<Setting> omitted, boolean hasOlderPrimary) {
-            return new Request(link, List.of(), omitted, Optional.empty(), hasOlderPrimary);
+            StandbyLink link, List<String> heldTopicIds, List<Setting> omitted, Optional<RoleEpoch> switchEpoch) {
+        public Request(StandbyLink link, List<String> heldTopicIds, List<Setting> omitted) {
+            this(link, heldTopicIds, omitted, Optional.empty());
         }
     }
 

@@ -2,7 +2,6 @@ package io.millrace.api.standby;
 
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.protocol.operation.OperationType;
-import io.millrace.system.Amounts;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -59,7 +58,7 @@ public record StandbyStatus(
     public static final String LOST_HISTORY =
             "The primary has lost metadata, and perhaps records, as after a start from an older copy of its disks. This cluster may have the only copy of them, so it copies and deletes nothing."
                     + " To keep the records, topics, users and ACLs of this cluster, run 'millrace standby promote --force'."
-                    + " To take the primary's, delete all copied topics here, and run 'millrace standby create --from HOST:PORT' again.";
+                    + " To keep the primary's, save this cluster with 'millrace backup PATH', start its brokers with empty data directories, and make it the standby again.";
 
     public static final StandbyStatus NO_STANDBY = ofPrimary(new Peer(Peer.NONE, "", ""));
 
@@ -94,11 +93,6 @@ public record StandbyStatus(
 
         /** It takes records too. */
         public static final String PRIMARY = "primary";
-    }
-
-    /** Returns the reason why a cluster with these topics cannot follow a primary from older disks. */
-    public static String refusalOfOlderPrimary(List<String> topics) {
-        return LOST_HISTORY + " These topics are still here: " + Amounts.firstOf(topics, 20) + '.';
     }
 
     public static StandbyStatus ofPrimary(Peer peer) {

@@ -4,7 +4,6 @@ import io.millrace.broker.api.ChangeSubmitter;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.ReadOnly;
@@ -61,8 +60,7 @@ public record CopyGuard(MetadataLog metadata, Executor blocking, ChangeSubmitter
     static Optional<String> refusal(ClusterImage image, MetadataCommand change) {
         return StandbyMarks.link(image)
                 .filter(link -> link.copies() || link.phase() == StandbyLink.Phase.STOPPED)
-                .filter(_ -> image.brokers().values().stream()
-                        .allMatch(broker -> broker.featureLevels().contains(FeatureLevel.TYPED_STATE)))
+                .filter(_ -> ReadOnly.hasOnlyGuardingBrokers(image))
                 .flatMap(link -> entries(image, link, change)
                         .filter(isCopied(image, link))
                         .findFirst()
@@ -83,8 +81,7 @@ public record CopyGuard(MetadataLog metadata, Executor blocking, ChangeSubmitter
     private static Predicate<Entry> isCopied(ClusterImage image, StandbyLink link) {
         PairRole role = StandbyMarks.role(image, link.primaryId());
         CopyProgress progress = StandbyMarks.progress(image, link.primaryId());
-        if (link.included().isEmpty()
-                && (role.refusesClients() || (role.epoch().number() > 0 && progress.count() == 0))) {
+        if (link.included().isEmpty() && (role.refusesClients() || (role.epoch().number() > 0 && progress.isNew()))) {
             return _ -> true;
         }
         Set<Long> digests = Set.copyOf(progress.digests());

@@ -1,5 +1,6 @@
 package io.millrace.cli.migration;
 
+import io.millrace.api.standby.AnnounceRoleCall;
 import io.millrace.api.standby.CreateStandbyCall;
 import io.millrace.api.standby.CreateStandbyCall.Setting;
 import io.millrace.api.standby.CreateStandbyCall.Settings;
@@ -130,13 +131,10 @@ final class StandbyCreateCommand extends StandbySubcommand {
                     admin.call(DescribePrimaryCall.TYPE, new DescribePrimaryCall.Request(true, link.primaryId(), true));
             Primary theirSide = primary.call(
                     DescribePrimaryCall.TYPE, new DescribePrimaryCall.Request(true, own.clusterId(), true));
-            boolean hasOlderPrimary = theirSide.isOlderThanCopyIn(ownSide);
-            if (hasOlderPrimary) {
-                requireNoCopies(own, before);
-                warn(
-                        from
-                                + " has started from older disks. This cluster gives up the users, ACLs and settings that the primary has lost.");
-            } else if (rewinds) {
+            if (theirSide.isOlderThanCopyIn(ownSide)) {
+                throw CliException.failed("This cluster cannot follow " + from + ". " + StandbyStatus.LOST_HISTORY);
+            }
+            if (rewinds) {
                 showRewind(admin, new RewindPreview(ownSide, theirSide, before), link, omitted);
             }
             if (!isConfirmed(
@@ -145,8 +143,9 @@ final class StandbyCreateCommand extends StandbySubcommand {
                             + (rewinds ? ", and lose the records that the primary lacks." : "."))) {
                 return ExitCode.DONE;
             }
-            Settings settings = admin.call(
-                    CreateStandbyCall.TYPE, CreateStandbyCall.Request.ofOperator(link, omitted, hasOlderPrimary));
+            Settings settings =
+                    admin.call(CreateStandbyCall.TYPE, new CreateStandbyCall.Request(link, List.of(), omitted));
+            tellAddresses(primary, theirSide, link.reversed(own.clusterId(), wayBack));
             OwnNames.writableTopics(own, before, settings).ifPresent(this::warn);
             PairedClients.introduce(admin, own.clusterId(), primary, link).forEach(this::warn);
             PairedClients.passwords(link, settings.included().isEmpty(), described.users())
@@ -164,15 +163,14 @@ final class StandbyCreateCommand extends StandbySubcommand {
         return ExitCode.DONE;
     }
 
-    /** The brokers refuse that too, but a dry run does not ask them. */
-    private static void requireNoCopies(Primary own, StandbyStatus status) {
-        List<String> copies = status.topics().stream()
-                .map(StandbyStatus.Topic::name)
-                .filter(own.topics()::containsKey)
-                .toList();
-        if (!copies.isEmpty()) {
-            throw CliException.failed(StandbyStatus.refusalOfOlderPrimary(copies));
-        }
+    /** A promoted cluster watches its former primary, which may have returned at another address. */
+    private static void tellAddresses(ClusterAdmin primary, Primary described, StandbyLink wayBack) {
+        described
+                .standing()
+                .filter(standing -> standing.formerSelection().isPresent())
+                .ifPresent(standing -> primary.call(
+                        AnnounceRoleCall.TYPE,
+                        new AnnounceRoleCall.Request(wayBack, standing.epoch(), List.of(), false)));
     }
 
     /** A former primary that has not been told of the promotion yet has no link from which omitted options could come. */

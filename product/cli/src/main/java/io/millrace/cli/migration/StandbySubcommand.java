@@ -78,8 +78,8 @@ abstract class StandbySubcommand extends ResultCommand {
     /** Returns a sentence. */
     static String possibleLoss(StandbyStatus status) {
         if (status.problem().endsWith(StandbyStatus.ROLE_BACK_ADVICE)) {
-            return "A forced promotion keeps all records of this cluster, but loses all that " + status.primaryAddress()
-                    + " has taken as the primary.";
+            return "A forced promotion keeps all records of this cluster, but loses all that only "
+                    + status.primaryAddress() + " has, such as those that it has taken as the primary.";
         }
         long atRisk = status.with(
                         status.topics().stream()
@@ -103,7 +103,8 @@ abstract class StandbySubcommand extends ResultCommand {
                     ? "The standby is starting, and does not know yet what a forced promotion can lose."
                     : "This cluster does not know up to which moment its copy is complete, as during the first copy. So a forced promotion may lose any record.";
         }
-        if (!status.topics().isEmpty() && status.topics().equals(status.stoppedTopics())) {
+        if (status.problem().equals(StandbyStatus.LOST_HISTORY)
+                || (!status.topics().isEmpty() && status.topics().equals(status.stoppedTopics()))) {
             return "All topics have stopped, so a forced promotion loses what the primary has taken since then, and the transactions that were open.";
         }
         boolean splitsTransactions = status.refusals().stream()

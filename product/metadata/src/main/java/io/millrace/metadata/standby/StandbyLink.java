@@ -67,6 +67,11 @@ public record StandbyLink(
         return new StandbyLink(primaryId, primary, own, included, excluded, ownGroups, keepMs, rewinds, next);
     }
 
+    /** Returns this link with other settings of the two clients. */
+    public StandbyLink between(Map<String, String> newPrimary, Map<String, String> newOwn) {
+        return new StandbyLink(primaryId, newPrimary, newOwn, included, excluded, ownGroups, keepMs, rewinds, phase);
+    }
+
     /** Returns the link that the primary gets in a planned switch. */
     public StandbyLink reversed(String ownId, Map<String, String> presentOwn) {
         return new StandbyLink(

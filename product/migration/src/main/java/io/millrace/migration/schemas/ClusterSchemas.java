@@ -44,6 +44,10 @@ public final class ClusterSchemas implements SchemaOrigin {
                 });
     }
 
+    public long copiedRevision() {
+        return copiedRevision;
+    }
+
     @Override
     public long pauseMs() {
         return copiedRevision == RegistryExport.EMPTY_REVISION ? 0 : PAUSE_MS;

@@ -35,6 +35,7 @@ public final class SchemaImport {
     private static final String REWIND_ADVICE =
             "A rewind never gives an id to another schema, because clients remember ids. If that is the conflict, back up this cluster, "
                     + "start it with empty data directories, and make it the standby again.";
+    private static final String RETRIED = "The standby keeps trying. See 'millrace doctor'.";
     private static final String REWOUND = ".rewound";
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -81,7 +82,11 @@ public final class SchemaImport {
     }
 
     public SchemaImport(ClusterLogs target, Purpose purpose, TransferWarnings warnings) {
-        this.target = new RegistryClient(new ClusterRegistry(target));
+        var registry = new ClusterRegistry(target);
+        this.target = new RegistryClient(
+                purpose == Purpose.STANDBY || purpose == Purpose.REWIND
+                        ? request -> registry.send(request.asStandby())
+                        : registry);
         this.purpose = purpose;
         this.warnings = warnings;
     }
@@ -188,7 +193,7 @@ public final class SchemaImport {
             }
         } catch (IOException e) {
             throw RegistryUnavailableException.orRefusal(
-                    "remove a compatibility level that the primary lacks", e, "Remove it in this cluster.");
+                    "remove a compatibility level that the primary lacks", e, RETRIED);
         }
     }
 
@@ -225,7 +230,7 @@ public final class SchemaImport {
         } catch (IOException e) {
             if (!(e instanceof RegistryErrorException error && error.status() == 404)) {
                 throw RegistryUnavailableException.orRefusal(
-                        "move a version of " + version.subject() + " aside", e, "Delete that version in this cluster.");
+                        "move a version of " + version.subject() + " aside", e, RETRIED);
             }
         }
     }

@@ -16,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,14 +49,15 @@ public final class RegistryApi implements AutoCloseable {
 
     private final RegistryStore store;
     private final Routes routes;
+    private final StandbyGuard standby;
     private final BlockingPool lookUps = new BlockingPool("registry-read", 4);
 
     /** Most of these threads wait for the log, which commits their records together. */
     private final BlockingPool others = new BlockingPool("registry-write", 16);
 
-    /** @param readOnlyReason empty while this registry may assign ids */
-    public RegistryApi(RegistryStore store, Supplier<Optional<String>> readOnlyReason) {
-        this.routes = new Routes(readOnlyReason);
+    public RegistryApi(RegistryStore store, StandbyGuard standby) {
+        this.routes = new Routes(standby.newIds());
+        this.standby = standby;
         this.store = store;
     }
 
@@ -112,7 +112,7 @@ public final class RegistryApi implements AutoCloseable {
                                             route.parameters(target.path()),
                                             request.body(),
                                             caller,
-                                            source,
+                                            standby.guard(source, target, caller),
                                             state)),
                             pool)
                     .exceptionally(failure -> error(request, failure));

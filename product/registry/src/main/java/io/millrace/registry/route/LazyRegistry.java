@@ -6,6 +6,7 @@ import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryResponse;
 import io.millrace.registry.rest.RegistryApi;
 import io.millrace.registry.rest.RegistryCaller;
+import io.millrace.registry.rest.StandbyGuard;
 import io.millrace.registry.state.RegistryCoordinator;
 import io.millrace.security.acl.ClientAccess;
 import java.util.Map;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class LazyRegistry implements LocalRegistry, ShardElectionListener, AutoCloseable {
     private final Supplier<RegistryCoordinator> factory;
     private final ClientQuotas quotas;
-    private final Supplier<Optional<String>> readOnlyReason;
+    private final StandbyGuard standby;
 
     /** Written with the lock of this object, as the field below. */
     private volatile @Nullable Created created;
@@ -28,9 +29,8 @@ public final class LazyRegistry implements LocalRegistry, ShardElectionListener,
 
     private record Created(RegistryCoordinator coordinator, RegistryApi api) {}
 
-    public LazyRegistry(
-            Supplier<RegistryCoordinator> factory, ClientQuotas quotas, Supplier<Optional<String>> readOnlyReason) {
-        this.readOnlyReason = readOnlyReason;
+    public LazyRegistry(Supplier<RegistryCoordinator> factory, ClientQuotas quotas, StandbyGuard standby) {
+        this.standby = standby;
         this.factory = factory;
         this.quotas = quotas;
     }
@@ -39,7 +39,7 @@ public final class LazyRegistry implements LocalRegistry, ShardElectionListener,
     private synchronized Optional<Created> open() {
         if (created == null && !closed) {
             RegistryCoordinator coordinator = factory.get();
-            created = new Created(coordinator, new RegistryApi(coordinator, readOnlyReason));
+            created = new Created(coordinator, new RegistryApi(coordinator, standby));
         }
         return Optional.ofNullable(created);
     }

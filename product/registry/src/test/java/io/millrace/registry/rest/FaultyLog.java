@@ -15,7 +15,6 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -61,7 +60,7 @@ final class FaultyLog implements ShardLog, AutoCloseable {
                 .limitedBy(budget);
         coordinator = new RegistryCoordinator(
                 "schemas", environment, new ShardLimits(100, () -> batchBytesMax), () -> ClusterImage.EMPTY);
-        api = new RegistryApi(coordinator, Optional::empty);
+        api = new RegistryApi(coordinator, StandbyGuard.NONE);
         coordinator.onElection(0, 0);
     }
 

@@ -11,7 +11,6 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.registry.state.RegistryCoordinator;
 import io.millrace.storage.TransactionVerificationState;
 import java.nio.ByteBuffer;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -35,7 +34,7 @@ public final class MemoryRegistry implements RegistryTransport, AutoCloseable {
                 new ShardLimits(PENDING_COMMANDS_MAX, () -> RegistryApi.REQUEST_CHARS_MAX),
                 () -> ClusterImage.EMPTY);
         coordinator.onElection(0, 0);
-        api = new RegistryApi(coordinator, Optional::empty);
+        api = new RegistryApi(coordinator, StandbyGuard.NONE);
     }
 
     private static final class DiscardingLog implements ShardLog {

@@ -16,7 +16,6 @@ import io.millrace.registry.state.RegistryState;
 import io.millrace.registry.state.RegistryStore;
 import io.millrace.system.BlockingPool;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -52,7 +51,7 @@ class RegistryApiTest {
                 return log.coordinator().write(write);
             }
         };
-        try (RegistryApi api = new RegistryApi(store, Optional::empty)) {
+        try (RegistryApi api = new RegistryApi(store, StandbyGuard.NONE)) {
             return request.apply(
                     new Rest(sent -> api.submit(sent, RegistryCaller.BROKER).join()));
         }
@@ -131,7 +130,7 @@ class RegistryApiTest {
 
     @Test
     void needsTheTopicOnlyForAValidWrite() {
-        try (RegistryApi api = new RegistryApi(log.coordinator(), Optional::empty)) {
+        try (RegistryApi api = new RegistryApi(log.coordinator(), StandbyGuard.NONE)) {
             Rest empty = new Rest(request -> api.submitToEmpty(request, RegistryCaller.BROKER)
                     .join()
                     .orElse(new RegistryResponse(200, "\"needs the topic\"")));
@@ -153,7 +152,7 @@ class RegistryApiTest {
         CompletableFuture<Boolean> release = new CompletableFuture<>();
         TestCaller stalled = new TestCaller(_ -> release.join());
         RegistryRequest lookUp = new RegistryRequest("POST", "/subjects/s", body(avro("R")));
-        try (RegistryApi api = new RegistryApi(log.coordinator(), Optional::empty)) {
+        try (RegistryApi api = new RegistryApi(log.coordinator(), StandbyGuard.NONE)) {
             List<CompletableFuture<RegistryResponse>> replies = IntStream.range(0, 20)
                     .mapToObj(_ -> api.submit(lookUp, stalled))
                     .toList();

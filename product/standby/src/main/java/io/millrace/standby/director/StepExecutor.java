@@ -73,7 +73,7 @@ final class StepExecutor {
             case Step.ReadQueues each -> with(topics.queues(each.topics()), each.then());
             case Step.CopyPolicies each ->
                 after(() -> topics.copyPolicies(each.wanted(), each.replaced()), each.then());
-            case Step.CopySchemas each -> after(topics::copySchemas, each.then());
+            case Step.CopySchemas each -> with(topics.copySchemas(), each.then());
         };
     }
 

@@ -165,8 +165,11 @@ final class TopicSteps {
         }
     }
 
-    void copySchemas() {
+    /** Returns whether there was a change to copy. */
+    boolean copySchemas() {
+        long before = schemas.get().copiedRevision();
         schemas.get().copyChanges(registry.get(), clusters.warnings);
+        return schemas.get().copiedRevision() != before;
     }
 
     private SchemaImport newRegistry() {

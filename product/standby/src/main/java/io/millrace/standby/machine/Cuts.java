@@ -144,11 +144,18 @@ final class Cuts {
                             missing,
                             spoiling -> !spoiling.isEmpty()
                                     ? ifUseless.apply(after)
-                                    : new Step.CopySchemas(() -> {
+                                    : copySchemas(() -> {
                                         pending = Optional.of(taken);
                                         return measureEnds(() -> saveIfReached(taken, after, then));
                                     }));
                 }));
+    }
+
+    /** Older disks that lack a schema would give its id to another one, so they have to lack a count too. */
+    private Step copySchemas(Supplier<Step> then) {
+        return new Step.CopySchemas(hasChanged -> hasChanged
+                ? PeerContact.raiseCount(at, count -> PeerContact.requireHistory(at, count, then))
+                : then.get());
     }
 
     private static boolean isSameTopic(Taken taken, Primary primary, String name) {

@@ -29,7 +29,7 @@ final class Following {
     private static final long RENEWAL_MS = 30_000;
 
     private static final String UNKNOWN_HISTORY =
-            "The primary has started from older disks. The copy is kept, also in a promotion. To copy the topic again, delete it here.";
+            "The primary has started from older disks." + StatusReport.ADVICE_FOR_STOPS;
 
     private final Situation at;
     private final CopiedTopics topics;

@@ -3,7 +3,6 @@ package io.millrace.standby.machine;
 import io.millrace.api.standby.AnnounceRoleCall;
 import io.millrace.api.standby.CreateStandbyCall;
 import io.millrace.api.standby.PromoteStandbyCall;
-import io.millrace.api.standby.StandbyStatus;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.MarkChange;
@@ -42,12 +41,9 @@ public final class PairRules {
                 || (own.kind() == Kind.PRIMARY && own.epoch().number() > 0);
         CopyProgress stored = StandbyMarks.progress(image, link.primaryId());
         boolean isFirst = StandbyMarks.link(image).isEmpty() && !link.rewinds();
-        if (request.hasOlderPrimary()) {
-            requireNoTopics(image, link);
-        }
         // The count stays, so that the director notices older disks also at a new address. A switch makes both clusters
         // equal.
-        long count = request.hasOlderPrimary() || isSwitch(request) ? 0 : stored.count();
+        long count = isSwitch(request) ? 0 : stored.count();
         return List.of(
                 StandbyMarks.store(
                         (isFirst ? stored.completeAt(nowMs) : stored).withMetadata(count, 0, stored.digests())),
@@ -62,19 +58,6 @@ public final class PairRules {
     /** Below feature level 12, the request of a planned switch has no epoch. */
     private static boolean isSwitch(CreateStandbyCall.Request request) {
         return request.switchEpoch().isPresent() || !request.heldTopicIds().isEmpty();
-    }
-
-    /** The logs of an older primary can differ from those of this cluster at any offset, and no comparison of last records would show that. */
-    private static void requireNoTopics(ClusterImage image, StandbyLink link) {
-        Predicate<String> selection = link.selection();
-        List<String> names = CopyQueries.marked(image, _ -> true).stream()
-                .map(TopicImage::name)
-                .filter(name ->
-                        selection.test(name) || StandbyMarks.of(image, name).isReadOnly())
-                .toList();
-        if (!names.isEmpty()) {
-            throw new PolicyViolationException(StandbyStatus.refusalOfOlderPrimary(names));
-        }
     }
 
     /** Returns the link of a request, with the present values for the settings that it omits. */
@@ -196,11 +179,14 @@ public final class PairRules {
         return link.reversed(image.clusterId().toString(), LinkSettings.own(image, link));
     }
 
-    /** Returns the command with which a cluster accepts the other one's epoch, unless its own is as high. */
+    /** Returns the command with which a cluster accepts the other one's epoch, unless its own is higher. With the same epoch, it takes only the addresses. */
     public static Optional<MetadataCommand> announced(ClusterImage image, AnnounceRoleCall.Request request) {
         StandbyLink link = request.link();
         requireValid(image, link);
         PairRole own = StandbyMarks.role(image, link.primaryId());
+        if (!request.isHandover() && own.epoch().equals(request.epoch())) {
+            return withNewAddresses(image, link, own);
+        }
         if (!request.isHandover() || own.epoch().equals(request.epoch())) {
             return learn(image, link, request.epoch(), request.topicIds());
         }
@@ -221,6 +207,19 @@ public final class PairRules {
                 StandbyMarks.link(image),
                 List.of(),
                 new PairRole(request.epoch(), Kind.STANDBY, Optional.empty())));
+    }
+
+    /** A former primary can return at another address, or with another login. The promoted cluster then watches it there. */
+    private static Optional<MetadataCommand> withNewAddresses(ClusterImage image, StandbyLink link, PairRole own) {
+        return own.peerLink()
+                .map(stored -> stored.between(link.own(), link.primary()))
+                .filter(next -> !own.peerLink().equals(Optional.of(next)))
+                .map(next -> change(
+                        image,
+                        link.primaryId(),
+                        StandbyMarks.link(image),
+                        List.of(),
+                        new PairRole(own.epoch(), own.kind(), Optional.of(next))));
     }
 
     /**

@@ -68,8 +68,8 @@ final class PeerContact {
     }
 
     /**
-     * Raises the count in both clusters, so that older disks of the primary are recognised from now on. Ends the round if an operator has accepted
-     * such disks, because the metadata is then copied first.
+     * Raises the count in both clusters, so that older disks of the primary are recognised from now on. Ends the round if a planned switch has reset
+     * the count, because the metadata is then copied first.
      *
      * @param then gets the primary's count, which stays as it is if the primary has lost metadata
      */

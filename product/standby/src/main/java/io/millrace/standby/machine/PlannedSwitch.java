@@ -104,7 +104,7 @@ final class PlannedSwitch {
     private Step hold(Primary primary) {
         List<String> ids = topicIds(primary);
         var request = new CreateStandbyCall.Request(
-                at.peerLink(), ids, List.of(), Optional.of(at.role.epoch()).filter(_ -> at.hasEpochs(primary)), false);
+                at.peerLink(), ids, List.of(), Optional.of(at.role.epoch()).filter(_ -> at.hasEpochs(primary)));
         return new Step.Hold(request, () -> {
             held = Optional.of(Set.copyOf(ids));
             graceStartMs = OptionalLong.empty();

@@ -26,7 +26,7 @@ import org.apache.kafka.common.config.ConfigResource;
  */
 final class PolicyFollowing {
 
-    /** The count also rises without a change of the metadata, so that older disks are noticed if they lack only schemas or the progress of groups. */
+    /** The count also rises without a change of the metadata, so that older disks are noticed if they lack only the progress of groups. */
     private static final long COUNT_INTERVAL_MS = 60_000;
 
     private final Situation at;

@@ -215,8 +215,11 @@ public final class StatusReport {
         CopyQueries.marked(image, CopyMark::isReadOnly)
                 .forEach(topic -> rows.put(
                         topic.name(), row(image, found, topic, notes.getOrDefault(topic.name(), TopicNote.NONE))));
+        found.state(image).keys(StateParts.INCOMPLETE_COPIES).stream()
+                .filter(name -> image.topic(name).isEmpty())
+                .forEach(name -> rows.put(name, UncopiedTopic.row(name, StandbyStatus.UNKNOWN)));
         Maps.filterEntries(found.uncopied, each -> each.getValue().needsRow(StandbyMarks.of(image, each.getKey())))
-                .forEach((name, topic) -> rows.put(name, topic.row(name)));
+                .forEach((name, topic) -> rows.put(name, UncopiedTopic.row(name, topic.records())));
         Maps.filterValues(notes, TopicNote::isStopped)
                 .forEach((name, note) -> rows.put(name, StandbyStatus.Topic.stopped(name, note.problem())));
         return List.copyOf(rows.values());

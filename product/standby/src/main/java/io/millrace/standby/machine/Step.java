@@ -156,5 +156,6 @@ public sealed interface Step {
     /** @param replaced the policies of this cluster that are changed or removed if the wanted ones differ */
     record CopyPolicies(ClusterPolicies wanted, ClusterPolicies replaced, Supplier<Step> then) implements Step {}
 
-    record CopySchemas(Supplier<Step> then) implements Step {}
+    /** @param then gets whether the primary had changed its schemas */
+    record CopySchemas(Function<Boolean, Step> then) implements Step {}
 }

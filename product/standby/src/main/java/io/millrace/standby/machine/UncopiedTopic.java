@@ -34,13 +34,8 @@ record UncopiedTopic(String id, long records) {
                 && (!mark.isReadOnly() || (mark.isCopy() && !mark.sourceId().equals(id)));
     }
 
-    StandbyStatus.Topic row(String name) {
+    static StandbyStatus.Topic row(String name, long records) {
         return new StandbyStatus.Topic(
-                name,
-                StandbyStatus.STARTING,
-                records,
-                records,
-                "The primary has a new topic of this name, whose copy has not begun.",
-                "");
+                name, StandbyStatus.STARTING, records, records, "The copy of the primary's topic has not begun.", "");
     }
 }

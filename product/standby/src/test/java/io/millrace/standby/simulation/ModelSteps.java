@@ -131,8 +131,7 @@ final class ModelSteps {
             case Step.ReadPolicies each -> with(ClusterPolicies.NONE, each.then());
             case Step.ReadQueues each -> with(queues(each.topics()), each.then());
             case Step.CopyPolicies each -> each.then();
-            case Step.CopySchemas each ->
-                after(() -> own.disk.schemas = Math.max(own.disk.schemas, other().disk.schemas), each.then());
+            case Step.CopySchemas each -> with(copySchemas(), each.then());
         };
     }
 
@@ -181,6 +180,12 @@ final class ModelSteps {
                         real.settings(),
                         real.progress(),
                         Optional.empty());
+    }
+
+    private boolean copySchemas() {
+        int before = own.disk.schemas;
+        own.disk.schemas = Math.max(before, other().disk.schemas);
+        return own.disk.schemas != before;
     }
 
     private long count(long known) {

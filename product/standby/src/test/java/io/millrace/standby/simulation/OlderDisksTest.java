@@ -216,25 +216,17 @@ class OlderDisksTest extends PairCase {
         assertThat(west.director.status().atRisk()).isEqualTo(StandbyStatus.UNKNOWN);
     }
 
-    /** The operator may give the primary's new address before the director has seen anything. */
-    @ParameterizedTest
-    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
-    void standbyFollowsAnOlderPrimaryOnlyWithoutItsCopies(boolean hasNoticed, boolean rewinds) {
-        replaceLastRecord();
-        if (hasNoticed) {
-            run(west);
-        }
-        assertThatThrownBy(() -> pair.create(west, List.of(), 60_000, rewinds))
-                .hasMessageEndingWith("still here: orders.");
+    @Test
+    void olderDisksThatLackOnlyASchemaStopTheLink() {
+        var _ = rounds();
+        ModelDisk older = east.disk.copy();
+        east.disk.schemas++;
+        var _ = rounds();
 
-        pair.deleteCopies(west, List.of());
-        run(west);
-        assertThat(west.director.status().problem()).contains("has lost metadata");
-        pair.create(west, List.of(), 60_000, rewinds);
+        pair.startFromOlderDisks(east, older);
         run(west);
 
-        assertThat(west.director.status().refusals()).isEmpty();
-        assertThat(west.log(ORDERS).entries).isEqualTo(east.log(ORDERS).entries);
+        assertThat(west.director.status().problem()).isEqualTo(StandbyStatus.LOST_HISTORY);
     }
 
     /** The primary starts from older disks just after the command has compared the counts. */
@@ -253,15 +245,14 @@ class OlderDisksTest extends PairCase {
     }
 
     @Test
-    void promotedClusterKeepsNoLogIfTheOlderPrimaryTakesTheRoleBack() {
+    void promotedClusterDoesNotFollowAnOlderPrimaryThatTakesTheRoleBack() {
         replaceLastRecord();
         pair.promote(west, new PromoteStandbyCall.Request(true));
         run(west);
         pair.promote(east, new PromoteStandbyCall.Request(true, true, false));
         run(east);
 
-        assertThatThrownBy(() -> pair.create(west, List.of(), 60_000, true))
-                .hasMessageEndingWith("still here: orders.");
+        assertThatThrownBy(() -> pair.create(west, List.of(), 60_000, true)).hasMessage(StandbyStatus.LOST_HISTORY);
     }
 
     @Test

@@ -3,11 +3,13 @@ package io.millrace.standby.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.api.standby.AnnounceRoleCall;
 import io.millrace.api.standby.CreateStandbyCall;
 import io.millrace.api.standby.PromoteStandbyCall;
 import io.millrace.api.standby.StandbyStatus;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.StateParts;
 import io.millrace.metadata.standby.CopyGap;
 import io.millrace.metadata.standby.CopyMark;
@@ -296,6 +298,9 @@ class PairRacesTest extends PairCase {
         var _ = rounds();
         assertThatThrownBy(() -> pair.promote(west, new PromoteStandbyCall.Request(true)))
                 .hasMessageContaining("were deleted here: orders.");
+        assertThat(west.director.status().topics())
+                .singleElement()
+                .matches(topic -> topic.atRisk() == StandbyStatus.UNKNOWN);
 
         pair.isLinkCut = false;
         run(west);
@@ -321,6 +326,21 @@ class PairRacesTest extends PairCase {
 
         assertThat(west.director.status().refusals(new PromoteStandbyCall.Request(true)))
                 .isEmpty();
+    }
+
+    @Test
+    void promotedClusterTakesTheNewAddressOfItsFormerPrimary() {
+        var _ = rounds();
+        pair.promote(west, new PromoteStandbyCall.Request(true));
+        var _ = rounds();
+        StandbyLink watched = StandbyMarks.linkOrFormer(west.image()).orElseThrow();
+        StandbyLink moved = watched.between(Map.of("bootstrap.servers", "elsewhere"), watched.own());
+        var request = new AnnounceRoleCall.Request(moved, west.role().epoch(), List.of(), false);
+
+        west.apply(PairRules.announced(west.image(), request).orElseThrow());
+
+        assertThat(west.director.status().peer().address()).isEqualTo("elsewhere");
+        assertThat(PairRules.announced(west.image(), request)).isEmpty();
     }
 
     @Test
@@ -419,7 +439,7 @@ class PairRacesTest extends PairCase {
     void switchIsAbandonedIfAnOperatorMakesThePrimaryAStandby() {
         beginSwitch();
         StandbyLink back = west.link().orElseThrow().reversed(west.id, Map.of());
-        PairRules.create(east.image(), CreateStandbyCall.Request.ofOperator(back, List.of(), false), pair.nowMs)
+        PairRules.create(east.image(), new CreateStandbyCall.Request(back, List.of(), List.of()), pair.nowMs)
                 .forEach(east::apply);
 
         west.director.finishRound();

@@ -33,6 +33,9 @@ record PairRecovery(SimulatedPair pair, List<String> included) {
                 pair.checks.checkGroups(standby.get().other());
                 return;
             }
+            if (pair.clusters().stream().allMatch(SimulatedPair::hasOlderPrimary)) {
+                return; // each has lost what the other has copied, so one has to start empty, as a new cluster
+            }
             repair();
         }
         PairInvariant.STANDBY_CATCHES_UP.require(
@@ -80,7 +83,14 @@ record PairRecovery(SimulatedPair pair, List<String> included) {
             pair.promote(pair.east, new PromoteStandbyCall.Request(true, true, false));
             return;
         }
-        ModelCluster standby = pair.east.link().isPresent() ? pair.east : pair.west;
+        ModelCluster standby =
+                pair.east.link().isPresent() || (pair.west.link().isEmpty() && SimulatedPair.hasOlderPrimary(pair.west))
+                        ? pair.east
+                        : pair.west;
+        if (SimulatedPair.hasOlderPrimary(standby)) {
+            pair.promote(standby, new PromoteStandbyCall.Request(true, true, false));
+            return;
+        }
         if (standby.link().filter(StandbyLink::rewinds).isPresent()) {
             for (StandbyStatus.Topic topic : standby.director.status().stoppedTopics()) {
                 pair.checks.deleting(standby, topic.name());
@@ -91,9 +101,6 @@ record PairRecovery(SimulatedPair pair, List<String> included) {
             if (topic.problem().contains("This cluster has deleted the offsets")) {
                 standby.deleteTopic(topic.name());
             }
-        }
-        if (SimulatedPair.hasOlderPrimary(standby)) {
-            pair.deleteCopies(standby, included);
         }
         pair.create(standby, included, 0, true);
     }

@@ -45,10 +45,7 @@ class PairRulesTest {
 
     private void create(
             StandbyLink link, List<String> held, Optional<RoleEpoch> epoch, CreateStandbyCall.Setting... omitted) {
-        PairRules.create(
-                        east.image(),
-                        new CreateStandbyCall.Request(link, held, List.of(omitted), epoch, false),
-                        pair.nowMs)
+        PairRules.create(east.image(), new CreateStandbyCall.Request(link, held, List.of(omitted), epoch), pair.nowMs)
                 .forEach(east::apply);
     }
 
@@ -80,7 +77,7 @@ class PairRulesTest {
     @Test
     void keepsOmittedSettingsAndTheTimeOfTheFirstCopy() {
         long firstMs = pair.nowMs++;
-        PairRules.create(east.image(), CreateStandbyCall.Request.ofOperator(toWest(), List.of(), false), firstMs)
+        PairRules.create(east.image(), new CreateStandbyCall.Request(toWest(), List.of(), List.of()), firstMs)
                 .forEach(east::apply);
         create(linkTo(pair.west.id, "b", 9), List.of(), Optional.empty(), CreateStandbyCall.Setting.values());
         assertThat(east.link()).contains(toWest());

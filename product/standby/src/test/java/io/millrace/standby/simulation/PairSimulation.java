@@ -197,9 +197,6 @@ final class PairSimulation {
         } else if (choice < 19 && (choice < 14 || cluster.role().kind() == PairRole.Kind.DEPOSED)) {
             boolean rewinds = random.nextInt(4) > 0;
             pair.trace(() -> "create on " + cluster + (rewinds ? " with a rewind" : ""));
-            if (pair.hasLostHistory(cluster) && random.nextBoolean()) {
-                pair.deleteCopies(cluster, included);
-            }
             pair.create(cluster, included, random.nextBoolean() ? 0 : 5_000, rewinds);
         } else if (choice == 19 && !StandbyMarks.storesRoles(cluster.image())) {
             pair.trace(() -> "upgrade " + cluster);

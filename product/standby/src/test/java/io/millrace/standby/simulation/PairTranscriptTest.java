@@ -32,6 +32,7 @@ class PairTranscriptTest {
 
     private final List<String> events = new ArrayList<>();
     private final Map<ModelCluster, ModelDisk> olderDisks = new HashMap<>();
+    private final Map<ModelCluster, ModelDisk> newerDisks = new HashMap<>();
     private SimulatedPair pair = new SimulatedPair(PairBug.NONE, FeatureLevel.TYPED_STATE, events);
 
     static List<String> names() throws IOException {
@@ -121,7 +122,11 @@ class PairTranscriptTest {
             }
             case "upgrade" -> cluster.apply(new MetadataCommand.RaiseFeatureLevel(FeatureLevel.TYPED_STATE));
             case "save-disks" -> olderDisks.put(cluster, cluster.disk.copy());
-            case "older-disks" -> pair.startFromOlderDisks(cluster, Objects.requireNonNull(olderDisks.get(cluster)));
+            case "older-disks" -> {
+                newerDisks.put(cluster, cluster.disk);
+                pair.startFromOlderDisks(cluster, Objects.requireNonNull(olderDisks.get(cluster)));
+            }
+            case "newer-disks" -> pair.startFromOlderDisks(cluster, Objects.requireNonNull(newerDisks.get(cluster)));
             default -> client(cluster, verb, words);
         }
     }

@@ -14,8 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.Uuid;
@@ -107,6 +105,9 @@ final class SimulatedPair {
                 || (standby.other().link().isPresent() && standby.link().isEmpty())) {
             throw new PolicyViolationException("The other cluster does not answer, or is the standby of this one.");
         }
+        if (hasOlderPrimary(standby)) {
+            throw new PolicyViolationException(StandbyStatus.LOST_HISTORY);
+        }
         String key = CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG;
         var link = new StandbyLink(
                 standby.other().id,
@@ -118,23 +119,10 @@ final class SimulatedPair {
                 keepMs,
                 rewinds,
                 StandbyLink.Phase.FOLLOWING);
-        List<MetadataCommand> commands = PairRules.create(
-                standby.image(),
-                CreateStandbyCall.Request.ofOperator(link, List.of(), hasOlderPrimary(standby)),
-                nowMs);
+        List<MetadataCommand> commands =
+                PairRules.create(standby.image(), new CreateStandbyCall.Request(link, List.of(), List.of()), nowMs);
         checks.creating(standby, link);
         commands.forEach(standby::apply);
-    }
-
-    /** Deletes the topics that keep a standby from following a primary from older disks. */
-    void deleteCopies(ModelCluster standby, List<String> included) {
-        Predicate<String> selection = StandbyLink.selection(included, List.of());
-        for (String topic : new TreeSet<>(standby.disk.origins.keySet())) {
-            if (standby.mark(topic).isReadOnly() || selection.test(topic)) {
-                checks.deleting(standby, topic);
-                standby.deleteTopic(topic);
-            }
-        }
     }
 
     /** Runs {@code standby promote}, and throws the refusal of the broker. */

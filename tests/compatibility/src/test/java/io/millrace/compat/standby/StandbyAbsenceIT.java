@@ -80,10 +80,6 @@ class StandbyAbsenceIT {
             standby.awaitStatus("The primary has lost metadata");
             assertThat(standby.read("later")).containsExactly("only copy");
             awaitUsers(standby, "bob", "own");
-
-            standby.millrace("topic", "delete", "later", "--yes").assertSucceeded();
-            standby.follow(primary);
-            awaitUsers(standby, "ann", "own");
         }
     }
 
@@ -120,7 +116,7 @@ class StandbyAbsenceIT {
     }
 
     @Test
-    void primaryFromOlderDisksIsNoticedByARecordAloneAndIsFollowedOnlyWithNewCopies() throws IOException {
+    void primaryFromOlderDisksIsNoticedByARecordAloneAndIsNeverFollowed() throws IOException {
         try (var primary = Region.single("absence-primary");
                 var standby = Region.single("absence-standby");
                 var producer = primary.clients().producer()) {
@@ -157,15 +153,13 @@ class StandbyAbsenceIT {
                                     "--rewind",
                                     "--dry-run")
                             .err())
-                    .contains("still here: orders, table.");
-            standby.millrace("topic", "delete", "table", "orders", "--yes").assertSucceeded();
+                    .contains("This cluster cannot follow", "empty data directories");
+            standby.millrace("topic", "delete", "table", "--yes").assertSucceeded();
             assertThat(standby.millrace("standby", "promote", "--force", "--yes")
+                            .assertFailed()
                             .err())
-                    .contains("were deleted here: orders, table.");
-            standby.follow(primary);
-            standby.awaitCut();
-            assertThat(standby.read("table")).containsExactly("value");
-            assertThat(standby.read("orders")).containsExactly("a");
+                    .contains("were deleted here: table.");
+            assertThat(standby.read("orders")).containsExactly("a", "lost");
         }
     }
 

@@ -235,6 +235,16 @@ class StandbyGuardsIT {
                             .assertFailed()
                             .err())
                     .contains("is a standby");
+            assertThat(standby.millrace("schema", "delete", "orders-value", "--yes")
+                            .assertFailed()
+                            .err())
+                    .contains("copies the schemas from its primary");
+            assertThat(standby.millrace("schema", "compatibility", "orders-value", "--set", "NONE")
+                            .assertFailed()
+                            .err())
+                    .contains("copies the schemas from its primary");
+            assertThat(standby.millrace("schema", "list").assertSucceeded().out())
+                    .contains("orders-value", "BACKWARD");
             assertThat(standby.millrace("export").assertSucceeded().out())
                     .doesNotContain(primary.cluster().bootstrap(), "millrace.standby");
         }

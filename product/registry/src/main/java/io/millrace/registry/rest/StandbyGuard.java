@@ -1,0 +1,53 @@
+package io.millrace.registry.rest;
+
+import io.millrace.formats.registry.RegistryRequest;
+import io.millrace.registry.state.Changes;
+import io.millrace.registry.state.ErrorCode;
+import io.millrace.registry.state.RegistryException;
+import io.millrace.registry.state.RegistryState;
+import io.millrace.registry.state.RegistryStore;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclOperation;
+
+/**
+ * Gives the reasons for which the registry of a standby refuses requests. Both are empty in other clusters.
+ *
+ * @param newIds the reason why it assigns no id
+ * @param changes the reason why only the copy of the primary's registry changes versions and compatibility levels
+ */
+public record StandbyGuard(Supplier<Optional<String>> newIds, Supplier<Optional<String>> changes) {
+    public static final StandbyGuard NONE = new StandbyGuard(Optional::empty, Optional::empty);
+
+    /** Returns the store for a request. Modes are not copied, so each cluster can change its own. */
+    RegistryStore guard(RegistryStore store, Target target, RegistryCaller caller) {
+        boolean isAllowed = caller.equals(RegistryCaller.BROKER)
+                || target.path().stream().findFirst().filter("mode"::equals).isPresent()
+                || (target.flag(RegistryRequest.AS_STANDBY) && caller.mayAccessCluster(AclOperation.ALTER));
+        return changes.get()
+                .filter(_ -> !isAllowed)
+                .<RegistryStore>map(reason -> new Refusing(store, reason))
+                .orElse(store);
+    }
+
+    /** Lets a write succeed only if it changes nothing. */
+    private record Refusing(RegistryStore store, String reason) implements RegistryStore {
+        @Override
+        public CompletableFuture<RegistryState> read() {
+            return store.read();
+        }
+
+        @Override
+        public <T> CompletableFuture<Written<T>> write(Function<Changes, T> write) {
+            return store.write(changes -> {
+                T result = write.apply(changes);
+                if (!changes.isEmpty()) {
+                    throw new RegistryException(ErrorCode.NOT_PERMITTED, reason);
+                }
+                return result;
+            });
+        }
+    }
+}

@@ -158,7 +158,7 @@ public final class ReadOnly {
                 : Optional.empty();
     }
 
-    /** Returns the reason why clients cannot delete or import schemas, or set their compatibility. A later copy would not undo that. */
+    /** Returns the reason why clients cannot delete or import schemas, or change their settings. A later copy would not undo that. */
     public static Optional<String> schemaChanges(ClusterImage image) {
         return StandbyMarks.link(image)
                 .filter(_ -> hasOnlyGuardingBrokers(image))

@@ -56,9 +56,9 @@ public record StandbyStatus(
 
     /** The problem of a link whose primary has started from older disks. */
     public static final String LOST_HISTORY =
-            "The primary has lost metadata, and perhaps records, as after a start from an older copy of its disks. This cluster may have the only copy of them, so it copies and deletes nothing."
-                    + " To keep the records, topics, users and ACLs of this cluster, run 'millrace standby promote --force'."
-                    + " To keep the primary's, save this cluster with 'millrace backup PATH', start its brokers with empty data directories, and make it the standby again.";
+            "The primary has lost metadata, and perhaps records, as after a start from an older copy of its disks. The standby may have the only copy of them, so it copies and deletes nothing."
+                    + " To keep the records, topics, users and ACLs of the standby, run 'millrace standby promote --force' on the standby."
+                    + " To keep the primary's, save the standby with 'millrace backup PATH', start the standby's brokers with empty data directories, and set it up again.";
 
     public static final StandbyStatus NO_STANDBY = ofPrimary(new Peer(Peer.NONE, "", ""));
 

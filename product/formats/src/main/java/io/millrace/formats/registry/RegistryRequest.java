@@ -7,16 +7,11 @@ package io.millrace.formats.registry;
  * @param body JSON; empty if there is none
  */
 public record RegistryRequest(String method, String target, String body) {
-    /** The parameter with which a standby copies its primary's changes, which it refuses to others. */
+    /** The parameter of an import with which a standby copies its primary's registry. The page then replaces what differs. */
     public static final String AS_STANDBY = "asStandby";
 
     public static RegistryRequest get(String target) {
         return new RegistryRequest("GET", target, "");
-    }
-
-    /** Returns this request with {@link #AS_STANDBY}. */
-    public RegistryRequest asStandby() {
-        return new RegistryRequest(method, target + (target.contains("?") ? '&' : '?') + AS_STANDBY + "=true", body);
     }
 
     /** A deletion that has failed may have been executed, and a second one could delete another version. */

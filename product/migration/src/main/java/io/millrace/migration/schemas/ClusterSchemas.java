@@ -38,14 +38,7 @@ public final class ClusterSchemas implements SchemaOrigin {
                             return true;
                         },
                         warnings)
-                .ifPresent(export -> {
-                    target.removeOtherLevels();
-                    copiedRevision = export.revision();
-                });
-    }
-
-    public long copiedRevision() {
-        return copiedRevision;
+                .ifPresent(export -> copiedRevision = export.revision());
     }
 
     @Override

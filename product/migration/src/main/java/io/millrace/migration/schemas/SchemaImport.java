@@ -6,9 +6,8 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.formats.registry.RegistryClient;
-import io.millrace.formats.registry.RegistryErrorException;
-import io.millrace.formats.registry.RegistryExport;
 import io.millrace.formats.registry.RegistryRequest;
+import io.millrace.formats.registry.RegistryTransport;
 import io.millrace.formats.schema.JsonProblems;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.cluster.TopicSelection;
@@ -24,19 +23,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Writes the pages of an export to the registry of the target. Existing versions stay, so any part can be repeated. Used by one thread. */
 public final class SchemaImport {
     private static final String ADVICE =
             "Correct that and run the command again, or leave the schemas out with --no-schemas.";
     private static final String STANDBY_ADVICE =
-            "If only this cluster has that version, run 'millrace standby create --from HOST:PORT' again with --rewind.";
-    private static final String REWIND_ADVICE =
-            "A rewind never gives an id to another schema, because clients remember ids. If that is the conflict, back up this cluster, "
+            "A standby never gives an id to another schema, because clients remember ids. If that is the conflict, back up the standby, "
                     + "start it with empty data directories, and make it the standby again.";
-    private static final String RETRIED = "The standby keeps trying. See 'millrace doctor'.";
-    private static final String REWOUND = ".rewound";
     private static final JsonMapper JSON = new JsonMapper();
 
     /** The source may have assigned further ids after it was last read, and clients and other systems still have them. */
@@ -49,9 +43,6 @@ public final class SchemaImport {
     /** Whether the source has deleted it, for each version so far. */
     private final Map<Version, Boolean> versions = new HashMap<>();
 
-    /** The subjects with a compatibility level in the pages so far. The empty name stands for the registry. */
-    private final Set<String> configured = new HashSet<>();
-
     private long added;
 
     /** Decides what is copied besides versions. */
@@ -62,10 +53,8 @@ public final class SchemaImport {
         RESTORE_TOPICS,
         /** Compatibility levels and later deletions. No modes: the source may be read-only for the move. */
         MIGRATE,
-        /** As {@link #MIGRATE}. */
-        STANDBY,
-        /** As {@link #STANDBY}. A version that has another schema in the source moves to the subject with {@link #REWOUND}, with its id. */
-        REWIND
+        /** All settings and later deletions. See {@link SchemaMirror}. */
+        STANDBY
     }
 
     /** A page in a backup or a restore point. */
@@ -82,11 +71,11 @@ public final class SchemaImport {
     }
 
     public SchemaImport(ClusterLogs target, Purpose purpose, TransferWarnings warnings) {
-        var registry = new ClusterRegistry(target);
-        this.target = new RegistryClient(
-                purpose == Purpose.STANDBY || purpose == Purpose.REWIND
-                        ? request -> registry.send(request.asStandby())
-                        : registry);
+        this(new ClusterRegistry(target), purpose, warnings);
+    }
+
+    SchemaImport(RegistryTransport target, Purpose purpose, TransferWarnings warnings) {
+        this.target = new RegistryClient(target);
         this.purpose = purpose;
         this.warnings = warnings;
     }
@@ -135,10 +124,10 @@ public final class SchemaImport {
     }
 
     /** Keeps the first ids free, which a source without schemas may assign before it is read again. */
-    public void skipFirstIds() {
+    void skipFirstIds(String query) {
         ObjectNode page = JSON.createObjectNode().put("highestId", SKIPPED_IDS);
         page.putArray("versions");
-        send("", page);
+        send(query, page);
     }
 
     void add(String page) {
@@ -146,6 +135,14 @@ public final class SchemaImport {
     }
 
     void add(ObjectNode page) {
+        add(page, purpose == Purpose.RESTORE_TOPICS ? "?keepExisting=true" : "");
+        for (JsonNode entry : page.path("versions")) {
+            versions.put(Version.of(entry), entry.path("deleted").asBoolean());
+        }
+    }
+
+    /** @param query of the request, with its question mark */
+    void add(ObjectNode page, String query) {
         int highestId = Math.max(
                 page.path("highestId").asInt(),
                 page.path("versions")
@@ -158,81 +155,9 @@ public final class SchemaImport {
                     "highestId",
                     highestId + SKIPPED_IDS); // in the same write, so that an interruption cannot separate them
         }
-        JsonNode result = purpose == Purpose.REWIND
-                ? sendOverConflicts(page)
-                : send(purpose == Purpose.RESTORE_TOPICS ? "?keepExisting=true" : "", page);
+        JsonNode result = send(query, page);
         result.path("warnings").forEach(warning -> warnings.add(warning.asText()));
         added += result.path("imported").asLong();
-        page.path("configs")
-                .forEach(config -> configured.add(config.path("subject").asText("")));
-        for (JsonNode entry : page.path("versions")) {
-            versions.put(Version.of(entry), entry.path("deleted").asBoolean());
-        }
-    }
-
-    /** After all pages of a cluster, a standby removes the compatibility levels that those did not have, of the registry and of their subjects. */
-    void removeOtherLevels() {
-        Set<String> kept = Set.copyOf(configured);
-        configured.clear();
-        if (purpose != Purpose.STANDBY && purpose != Purpose.REWIND) {
-            return;
-        }
-        Set<String> subjects = versions.keySet().stream().map(Version::subject).collect(Collectors.toSet());
-        try {
-            Set<String> present = new HashSet<>();
-            var _ = RegistryExport.read(target, RegistryExport.EMPTY_REVISION, page -> {
-                parse(page)
-                        .path("configs")
-                        .forEach(config -> present.add(config.path("subject").asText("")));
-                return true;
-            });
-            for (String subject : present) {
-                if (!kept.contains(subject) && (subject.isEmpty() || subjects.contains(subject))) {
-                    target.resetCompatibility(subject.isEmpty() ? null : subject);
-                }
-            }
-        } catch (IOException e) {
-            throw RegistryUnavailableException.orRefusal(
-                    "remove a compatibility level that the primary lacks", e, RETRIED);
-        }
-    }
-
-    private JsonNode sendOverConflicts(ObjectNode page) {
-        try {
-            return send("", page);
-        } catch (MigrationException refusal) {
-            page.path("versions")
-                    .forEach(entry ->
-                            moveIfOther(Version.of(entry), entry.path("id").asInt()));
-            return send("", page);
-        }
-    }
-
-    private void moveIfOther(Version version, int wantedId) {
-        try {
-            int id = target.version(version.subject(), version.number(), true).id();
-            if (id != wantedId) {
-                ObjectNode moved = JSON.createObjectNode();
-                moved.putArray("versions")
-                        .addObject()
-                        .put("subject", version.subject() + REWOUND)
-                        .put("version", id)
-                        .put("id", id);
-                send("", moved);
-                if (target.subjects(version.subject(), false).contains(version.subject())
-                        && target.versions(version.subject(), false).contains(version.number())) {
-                    target.deleteVersion(version.subject(), version.number(), false);
-                }
-                target.deleteVersion(version.subject(), version.number(), true);
-                warnings.add("The primary has another version " + version.number() + " of " + version.subject()
-                        + ". This cluster's is now in the subject " + version.subject() + REWOUND + '.');
-            }
-        } catch (IOException e) {
-            if (!(e instanceof RegistryErrorException error && error.status() == 404)) {
-                throw RegistryUnavailableException.orRefusal(
-                        "move a version of " + version.subject() + " aside", e, RETRIED);
-            }
-        }
     }
 
     /** Returns empty for a version that was not imported yet. */
@@ -240,13 +165,13 @@ public final class SchemaImport {
         return Optional.ofNullable(versions.get(version));
     }
 
-    private ObjectNode parse(String page) {
+    ObjectNode parse(String page) {
         try {
             ObjectNode parsed = JSON.readValue(page, ObjectNode.class);
             return switch (purpose) {
-                case RESTORE_CLUSTER -> parsed;
+                case RESTORE_CLUSTER, STANDBY -> parsed;
                 case RESTORE_TOPICS -> parsed.without(List.of("configs", "modes"));
-                case MIGRATE, STANDBY, REWIND -> parsed.without("modes");
+                case MIGRATE -> parsed.without("modes");
             };
         } catch (JsonProcessingException e) {
             throw new MigrationException("A page of the schemas is not JSON: " + JsonProblems.describe(e), e);
@@ -262,7 +187,6 @@ public final class SchemaImport {
                     e,
                     switch (purpose) {
                         case STANDBY -> STANDBY_ADVICE;
-                        case REWIND -> REWIND_ADVICE;
                         case RESTORE_CLUSTER, RESTORE_TOPICS, MIGRATE -> ADVICE;
                     });
         }

@@ -2,12 +2,14 @@ package io.millrace.registry.rest;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.formats.parser.SchemaParser;
+import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryResponse;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.protocol.state.HeapSizes;
 import io.millrace.registry.state.Changes;
 import io.millrace.registry.state.ErrorCode;
 import io.millrace.registry.state.ImportedVersion;
+import io.millrace.registry.state.Mirroring;
 import io.millrace.registry.state.Mode;
 import io.millrace.registry.state.RegistryException;
 import io.millrace.registry.state.RegistryState;
@@ -21,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +40,11 @@ record ImportRoute(Parsers parsers) {
             List<ImportedVersion> versions,
             Map<String, SubjectConfig> configs,
             Map<String, Mode> modes,
-            boolean force) {}
+            boolean force,
+            Optional<Mirror> mirror) {}
+
+    /** The page of a standby's primary replaces what differs here. The lists have the subjects whose settings the primary lacks. */
+    private record Mirror(boolean rewinds, List<String> removedConfigs, List<String> removedModes) {}
 
     private record Outcome(int imported, int existing, List<String> warnings) {}
 
@@ -59,10 +66,15 @@ record ImportRoute(Parsers parsers) {
     private Page read(Call call, List<String> warnings) {
         JsonFields body = call.body(ErrorCode.INVALID_SCHEMA);
         boolean force = call.target().flag("force");
+        Optional<Mirror> mirror = Optional.of(call.target())
+                .filter(target -> target.flag(RegistryRequest.AS_STANDBY))
+                .map(target -> new Mirror(
+                        target.flag("rewind"), scopes(body, "removedConfigs"), scopes(body, "removedModes")));
         List<ImportedVersion> versions = new ArrayList<>();
         Changes trial = new Changes(call.state(), 0);
         for (JsonFields fields : entries(body, "versions")) {
             ImportedVersion version = version(call, trial.state(), fields, warnings);
+            var _ = makeRoom(trial, version, mirror);
             var _ = version.apply(trial, force);
             versions.add(version);
         }
@@ -80,7 +92,16 @@ record ImportRoute(Parsers parsers) {
         }
         Map<String, Mode> modes = new LinkedHashMap<>();
         entries(body, "modes").forEach(fields -> modes.put(scope(fields), SettingRoutes.readMode(fields)));
-        return new Page(body.number("highestId", 0), versions, configs, modes, force);
+        return new Page(body.number("highestId", 0), versions, configs, modes, force, mirror);
+    }
+
+    private static List<String> scopes(JsonFields body, String name) {
+        return entries(body, name).stream().map(ImportRoute::scope).toList();
+    }
+
+    private static List<String> makeRoom(Changes changes, ImportedVersion version, Optional<Mirror> mirror) {
+        return mirror.map(present -> Mirroring.makeRoom(changes, version.version(), present.rewinds()))
+                .orElse(List.of());
     }
 
     private static List<JsonFields> entries(JsonFields body, String name) {
@@ -146,6 +167,7 @@ record ImportRoute(Parsers parsers) {
         int imported = 0;
         List<String> warnings = new ArrayList<>();
         for (ImportedVersion version : page.versions()) {
+            warnings.addAll(makeRoom(changes, version, page.mirror()));
             RegistryState before = changes.state();
             SubjectVersion here = version.apply(changes, page.force());
             imported += before.subject(here.subject()).versions().containsKey(here.version()) ? 0 : 1;
@@ -153,6 +175,12 @@ record ImportRoute(Parsers parsers) {
                 warnings.add("The registry keeps " + here.label() + " soft-deleted.");
             }
         }
+        page.mirror().ifPresent(mirror -> {
+            page.configs().forEach((subject, config) -> Mirroring.setConfig(changes, subject, config));
+            page.modes().forEach((subject, mode) -> Mirroring.setMode(changes, subject, mode));
+            mirror.removedConfigs().forEach(subject -> Mirroring.setConfig(changes, subject, null));
+            mirror.removedModes().forEach(subject -> Mirroring.setMode(changes, subject, null));
+        });
         page.configs().forEach((subject, config) -> {
             SubjectConfig here = SettingChanges.importConfig(changes, subject, config);
             if (!here.equals(config)) {

@@ -6,26 +6,25 @@ import io.millrace.registry.state.ErrorCode;
 import io.millrace.registry.state.RegistryException;
 import io.millrace.registry.state.RegistryState;
 import io.millrace.registry.state.RegistryStore;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.kafka.common.acl.AclOperation;
 
 /**
  * Gives the reasons for which the registry of a standby refuses requests. Both are empty in other clusters.
  *
  * @param newIds the reason why it assigns no id
- * @param changes the reason why only the copy of the primary's registry changes versions and compatibility levels
+ * @param changes the reason why only the copy of the primary's registry changes versions and settings
  */
 public record StandbyGuard(Supplier<Optional<String>> newIds, Supplier<Optional<String>> changes) {
     public static final StandbyGuard NONE = new StandbyGuard(Optional::empty, Optional::empty);
 
-    /** Returns the store for a request. Modes are not copied, so each cluster can change its own. */
+    /** Returns the store for a request. An import needs a permission on the cluster, so other users cannot pass as the standby. */
     RegistryStore guard(RegistryStore store, Target target, RegistryCaller caller) {
         boolean isAllowed = caller.equals(RegistryCaller.BROKER)
-                || target.path().stream().findFirst().filter("mode"::equals).isPresent()
-                || (target.flag(RegistryRequest.AS_STANDBY) && caller.mayAccessCluster(AclOperation.ALTER));
+                || (target.path().equals(List.of("millrace", "import")) && target.flag(RegistryRequest.AS_STANDBY));
         return changes.get()
                 .filter(_ -> !isAllowed)
                 .<RegistryStore>map(reason -> new Refusing(store, reason))

@@ -78,8 +78,7 @@ public final class Deletions {
         versions.forEach(version -> requireUnreferenced(before, version, deleted, permanent));
         for (SubjectVersion version : versions) {
             if (permanent) {
-                changes.add(new VersionRemoved(version.subject(), version.version()));
-                retireIfUnused(changes, before.schemaOf(version));
+                remove(changes, version);
             } else {
                 changes.add(new VersionSet(version.softDeleted()));
             }
@@ -93,6 +92,13 @@ public final class Deletions {
                 changes.add(new ModeSet(name, null));
             }
         }
+    }
+
+    /** Deletes a version permanently, without any check. */
+    static void remove(Changes changes, SubjectVersion version) {
+        StoredSchema schema = changes.state().schemaOf(version);
+        changes.add(new VersionRemoved(version.subject(), version.version()));
+        retireIfUnused(changes, schema);
     }
 
     /** A soft-deleted schema is still read by its id, so it needs its references until it is permanently deleted. */

@@ -14,8 +14,8 @@ import io.millrace.migration.cluster.ClusterSnapshot;
 import io.millrace.migration.cluster.PolicyReader;
 import io.millrace.migration.cluster.SnapshotReader;
 import io.millrace.migration.cluster.TopicDefinition;
-import io.millrace.migration.schemas.ClusterSchemas;
-import io.millrace.migration.schemas.SchemaImport;
+import io.millrace.migration.records.ClusterRegistry;
+import io.millrace.migration.schemas.SchemaMirror;
 import io.millrace.standby.machine.BrokerDefaults;
 import io.millrace.standby.machine.Step;
 import io.millrace.system.Amounts;
@@ -50,8 +50,7 @@ final class TopicSteps {
     /** Stands in for the parts that a cluster does not show now, which must not pass for removed ones. */
     private final Map<Step.Side, ClusterPolicies> lastPolicies = new EnumMap<>(Step.Side.class);
 
-    private final Supplier<ClusterSchemas> schemas;
-    private final Supplier<SchemaImport> registry = Suppliers.memoize(this::newRegistry);
+    private final Supplier<SchemaMirror> schemas;
 
     private record Copied(
             TopicDefinition wanted, Optional<Uuid> id, Map<String, String> configs, Map<String, String> defaults) {
@@ -67,7 +66,12 @@ final class TopicSteps {
     TopicSteps(Clusters clusters, CopyChanges changes) {
         this.clusters = clusters;
         this.changes = changes;
-        this.schemas = Suppliers.memoize(() -> new ClusterSchemas(clusters.other()));
+        this.schemas = Suppliers.memoize(() -> new SchemaMirror(
+                new ClusterRegistry(clusters.other()),
+                new ClusterRegistry(clusters.own()),
+                clusters.link.rewinds(),
+                clusters.link.hasAllTopics(),
+                clusters.warnings));
     }
 
     List<TopicDefinition> read(List<String> names) {
@@ -167,17 +171,6 @@ final class TopicSteps {
 
     /** Returns whether there was a change to copy. */
     boolean copySchemas() {
-        long before = schemas.get().copiedRevision();
-        schemas.get().copyChanges(registry.get(), clusters.warnings);
-        return schemas.get().copiedRevision() != before;
-    }
-
-    private SchemaImport newRegistry() {
-        var target = new SchemaImport(
-                clusters.own(),
-                clusters.link.rewinds() ? SchemaImport.Purpose.REWIND : SchemaImport.Purpose.STANDBY,
-                clusters.warnings);
-        target.skipFirstIds();
-        return target;
+        return schemas.get().copyChanges();
     }
 }

@@ -29,7 +29,7 @@ final class Following {
     private static final long RENEWAL_MS = 30_000;
 
     private static final String UNKNOWN_HISTORY =
-            "The primary has started from older disks." + StatusReport.ADVICE_FOR_STOPS;
+            "The primary has started from older disks, so the standby may have the only copy of some records.";
 
     private final Situation at;
     private final CopiedTopics topics;

@@ -43,7 +43,7 @@ public final class PairRules {
         boolean isFirst = StandbyMarks.link(image).isEmpty() && !link.rewinds();
         // The count stays, so that the director notices older disks also at a new address. A switch makes both clusters
         // equal.
-        long count = isSwitch(request) ? 0 : stored.count();
+        long count = request.switchEpoch().isPresent() ? 0 : stored.count();
         return List.of(
                 StandbyMarks.store(
                         (isFirst ? stored.completeAt(nowMs) : stored).withMetadata(count, 0, stored.digests())),
@@ -53,11 +53,6 @@ public final class PairRules {
                         Optional.of(link),
                         hold(image, link, request.heldTopicIds(), wasPrimary),
                         next));
-    }
-
-    /** Below feature level 12, the request of a planned switch has no epoch. */
-    private static boolean isSwitch(CreateStandbyCall.Request request) {
-        return request.switchEpoch().isPresent() || !request.heldTopicIds().isEmpty();
     }
 
     /** Returns the link of a request, with the present values for the settings that it omits. */
@@ -184,10 +179,10 @@ public final class PairRules {
         StandbyLink link = request.link();
         requireValid(image, link);
         PairRole own = StandbyMarks.role(image, link.primaryId());
-        if (!request.isHandover() && own.epoch().equals(request.epoch())) {
+        if (own.epoch().equals(request.epoch())) {
             return withNewAddresses(image, link, own);
         }
-        if (!request.isHandover() || own.epoch().equals(request.epoch())) {
+        if (!request.isHandover()) {
             return learn(image, link, request.epoch(), request.topicIds());
         }
         Set<String> copied = Set.copyOf(request.topicIds());

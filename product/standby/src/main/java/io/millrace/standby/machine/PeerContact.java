@@ -22,7 +22,10 @@ final class PeerContact {
         var request = new DescribePrimaryCall.Request(withDetails, at.ownId(), withDetails);
         return new Step.Describe(request, peer -> {
             if (!peer.clusterId().equals(at.link.primaryId())) {
-                return Step.End.blocked(otherCluster(at, peer));
+                return StandbyMarks.link(at.image()).isEmpty()
+                                && peer.standbyOf().equals(at.ownId())
+                        ? PeerWatch.end(at) // the former primary has started empty, and is the new standby
+                        : Step.End.blocked(otherCluster(at, peer));
             }
             return at.hasEpochs(peer) ? agree(at, peer, then) : then.apply(peer);
         });

@@ -17,8 +17,7 @@ final class PeerWatch {
     static Step round(Situation at) {
         return PeerContact.describe(at, false, peer -> {
             if (PeerContact.is(peer, PairRole.Kind.DETACHED)) {
-                return at.become(
-                        Optional.empty(), List.of(), new PairRole(at.role.epoch(), at.role.kind(), Optional.empty()));
+                return end(at);
             }
             if (PeerContact.is(peer, PairRole.Kind.DEPOSED)) {
                 return found(at, Peer.READ_ONLY, "");
@@ -31,6 +30,10 @@ final class PeerWatch {
             }
             return new Step.ReadStatus(Step.Side.OTHER, status -> judge(at, status));
         });
+    }
+
+    static Step end(Situation at) {
+        return at.become(Optional.empty(), List.of(), new PairRole(at.role.epoch(), at.role.kind(), Optional.empty()));
     }
 
     private static Step judge(Situation at, StandbyStatus status) {

@@ -255,6 +255,26 @@ class OlderDisksTest extends PairCase {
         assertThatThrownBy(() -> pair.create(west, List.of(), 60_000, true)).hasMessage(StandbyStatus.LOST_HISTORY);
     }
 
+    /** A topic outside the link keeps east from taking the count that west remembers. */
+    @Test
+    void plannedSwitchLetsAPromotedClusterFollowItsRewoundPrimary() {
+        east.createTopic("left", 1, Map.of());
+        assertThat(east.write(new TopicPartition("left", 0), ModelLog.NO_TRANSACTION))
+                .isTrue();
+        replaceLastRecord();
+        pair.promote(west, new PromoteStandbyCall.Request(true));
+        run(west);
+        pair.create(east, List.of(ORDERS.topic()), 60_000, true);
+        run(east);
+        assertThat(SimulatedPair.hasOlderPrimary(west)).isTrue();
+
+        pair.promote(east, new PromoteStandbyCall.Request(false));
+        run(east);
+
+        assertThat(west.role().kind()).isEqualTo(PairRole.Kind.STANDBY);
+        assertThat(SimulatedPair.hasOlderPrimary(west)).isFalse();
+    }
+
     @Test
     void rewoundPrimaryNoLongerCountsAsOlderAfterTheNextFailover() {
         replaceLastRecord();

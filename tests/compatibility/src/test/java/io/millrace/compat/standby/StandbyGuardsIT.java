@@ -245,6 +245,15 @@ class StandbyGuardsIT {
                     .contains("copies the schemas from its primary");
             assertThat(standby.millrace("schema", "list").assertSucceeded().out())
                     .contains("orders-value", "BACKWARD");
+            primary.millrace("schema", "compatibility", "orders-value", "--set", "NONE")
+                    .assertSucceeded();
+            standby.awaitCut();
+            primary.millrace("schema", "compatibility", "orders-value", "--set", "FULL")
+                    .assertSucceeded();
+            standby.awaitCut();
+            assertThat(standby.millrace("schema", "compatibility", "orders-value")
+                            .out())
+                    .contains("FULL");
             assertThat(standby.millrace("export").assertSucceeded().out())
                     .doesNotContain(primary.cluster().bootstrap(), "millrace.standby");
         }

@@ -1,0 +1,205 @@
+package io.millrace.cli.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.formats.registry.RegistryRequest;
+import io.millrace.formats.registry.RegistryResponse;
+import io.millrace.migration.TransferListener;
+import io.millrace.migration.cluster.TransferWarnings;
+import io.millrace.migration.schemas.SchemaMirror;
+import io.millrace.registry.rest.MemoryRegistry;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Copies one registry to another as a standby does, and compares the two through the requests of clients. */
+class SchemaMirrorTest {
+    private static final JsonMapper JSON = new JsonMapper();
+    private static final List<String> SUBJECTS = List.of("a", "b", "c");
+
+    private final List<String> warnings = new ArrayList<>();
+    private MemoryRegistry primary = new MemoryRegistry();
+    private MemoryRegistry standby = new MemoryRegistry();
+
+    @AfterEach
+    void close() {
+        primary.close();
+        standby.close();
+    }
+
+    private SchemaMirror mirror(boolean rewinds, boolean hasAllTopics) {
+        return new SchemaMirror(primary, standby, rewinds, hasAllTopics, new TransferWarnings(new TransferListener() {
+            @Override
+            public void progress(String status) {}
+
+            @Override
+            public void warning(String warning) {
+                warnings.add(warning);
+            }
+        }));
+    }
+
+    private static RegistryResponse send(MemoryRegistry registry, String method, String target, String body) {
+        return registry.send(new RegistryRequest(method, target, body));
+    }
+
+    private static JsonNode get(MemoryRegistry registry, String target) throws IOException {
+        RegistryResponse response = send(registry, "GET", target, "");
+        assertThat(response.status()).as("%s: %s", target, response.body()).isEqualTo(200);
+        return JSON.readTree(response.body());
+    }
+
+    /** @param referenced the subject whose first version the schema uses, or empty */
+    private RegistryResponse register(String subject, int number, String referenced) {
+        ObjectNode body = JSON.createObjectNode()
+                .put("schema", """
+                {"type": "record", "name": "%s", "fields": [{"name": "f%d", "type": ["null", "%s"], "default": null}]}\
+                """.formatted(subject, number, referenced.isEmpty() ? "int" : referenced));
+        if (!referenced.isEmpty()) {
+            body.putArray("references")
+                    .addObject()
+                    .put("name", referenced)
+                    .put("subject", referenced)
+                    .put("version", 1);
+        }
+        return send(primary, "POST", "/subjects/" + subject + "/versions", body.toString());
+    }
+
+    private void purge(String path) {
+        var _ = send(primary, "DELETE", path, "");
+        var _ = send(primary, "DELETE", path + "?permanent=true", "");
+    }
+
+    private void exchangeRoles() {
+        MemoryRegistry former = primary;
+        primary = standby;
+        standby = former;
+    }
+
+    /** Returns what clients see of the subjects and of the whole registry. */
+    private static Map<String, String> view(MemoryRegistry registry) throws IOException {
+        Map<String, String> view = new TreeMap<>();
+        List<String> targets = new ArrayList<>(List.of("/config", "/mode"));
+        for (String subject : SUBJECTS) {
+            targets.addAll(List.of("/config/" + subject, "/mode/" + subject));
+        }
+        targets.forEach(target -> {
+            RegistryResponse response = send(registry, "GET", target, "");
+            view.put(target, response.status() == 200 ? response.body() : "none");
+        });
+        for (JsonNode version : get(registry, "/schemas")) {
+            if (SUBJECTS.contains(version.path("subject").asText())) {
+                view.put(version.path("subject").asText() + version.path("version"), version.toString());
+            }
+        }
+        return view;
+    }
+
+    /** The registry refuses many of these changes, as it does those of careless users. */
+    private void change(Random random) {
+        int index = random.nextInt(SUBJECTS.size());
+        String subject = SUBJECTS.get(index);
+        String scope = random.nextBoolean() ? "" : "/" + subject;
+        String path = "/subjects/" + subject + (random.nextBoolean() ? "" : "/versions/" + (1 + random.nextInt(3)));
+        switch (random.nextInt(12)) {
+            case 0 -> send(primary, "DELETE", path, "");
+            case 1, 2, 3 -> purge(path);
+            case 4 ->
+                send(
+                        primary,
+                        "PUT",
+                        "/config" + scope,
+                        "{\"compatibility\":\"" + (random.nextBoolean() ? "FULL" : "NONE") + "\"}");
+            case 5 ->
+                send(
+                        primary,
+                        "PUT",
+                        "/mode" + scope,
+                        "{\"mode\":\"" + (random.nextInt(4) == 0 ? "READONLY" : "READWRITE") + "\"}");
+            case 6 -> send(primary, "DELETE", (random.nextBoolean() ? "/config" : "/mode") + scope, "");
+            default ->
+                register(subject, random.nextInt(4), index > 0 && random.nextBoolean() ? SUBJECTS.get(index - 1) : "");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    void standbyEqualsThePrimaryThroughChangesRestartsAndFailovers(long seed) throws IOException {
+        var random = new Random(seed);
+        SchemaMirror mirror = mirror(false, true);
+        Map<Integer, String> copied = new HashMap<>();
+        for (int round = 0; round < 100; round++) {
+            for (int count = random.nextInt(8); count > 0; count--) {
+                change(random);
+            }
+            int event = round == 0 ? -1 : random.nextInt(12);
+            if (event == 0) {
+                exchangeRoles(); // the last changes are lost
+                copied.clear();
+                change(random);
+                change(random);
+            }
+            if (event == 0 || event == 1) {
+                mirror = mirror(event == 0, true);
+            }
+
+            var _ = mirror.copyChanges();
+
+            assertThat(view(standby)).as("round %d", round).isEqualTo(view(primary));
+            assertThat(mirror.copyChanges()).isFalse();
+            get(standby, "/schemas")
+                    .valueStream()
+                    .filter(version -> version.path("references").isEmpty())
+                    .forEach(version -> copied.put(
+                            version.path("id").asInt(), version.path("schema").asText()));
+            for (var each : copied.entrySet()) {
+                assertThat(get(standby, "/schemas/ids/" + each.getKey())
+                                .path("schema")
+                                .asText())
+                        .isEqualTo(each.getValue());
+            }
+        }
+    }
+
+    @Test
+    void subjectThatIsRegisteredAgainReplacesTheOldOneAndThoseThatReferToIt() throws IOException {
+        SchemaMirror mirror = mirror(false, true);
+        assertThat(register("a", 1, "").status()).isEqualTo(200);
+        assertThat(register("b", 1, "a").status()).isEqualTo(200);
+        assertThat(mirror.copyChanges()).isTrue();
+        purge("/subjects/b");
+        purge("/subjects/a");
+        assertThat(register("a", 2, "").status()).isEqualTo(200);
+
+        assertThat(mirror.copyChanges()).isTrue();
+
+        assertThat(get(standby, "/subjects")).hasToString("[\"a\"]");
+        assertThat(get(standby, "/subjects?deleted=true")).hasToString("[\"a\",\"a.removed\"]");
+        assertThat(warnings).hasSize(2).first().asString().contains("has deleted version 1 of subject 'b'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void standbyKeepsItsOwnSubjectOnlyIfTheLinkLeavesOutTopics(boolean hasAllTopics) throws IOException {
+        assertThat(register("a", 1, "").status()).isEqualTo(200);
+        assertThat(mirror(false, true).copyChanges()).isTrue();
+        exchangeRoles();
+        assertThat(register("b", 1, "").status()).isEqualTo(200);
+        exchangeRoles();
+
+        assertThat(mirror(false, hasAllTopics).copyChanges()).isTrue();
+
+        assertThat(get(standby, "/subjects")).hasSize(hasAllTopics ? 1 : 2);
+    }
+}

@@ -1,0 +1,142 @@
+package io.millrace.migration.schemas;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Lists;
+import io.millrace.formats.registry.RegistryClient;
+import io.millrace.formats.registry.RegistryExport;
+import io.millrace.formats.registry.RegistryRequest;
+import io.millrace.formats.registry.RegistryTransport;
+import io.millrace.migration.cluster.TransferWarnings;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Gives the registry of a standby the versions, compatibility levels and modes of its primary. A version that the primary lacks is only soft-deleted, because
+ * the standby can still have records with its id. Used by one thread.
+ */
+public final class SchemaMirror {
+    private static final String QUERY = '?' + RegistryRequest.AS_STANDBY + "=true";
+    private static final int REMOVALS_PER_PAGE = 2_000;
+
+    private final RegistryClient source;
+    private final SchemaImport target;
+    private final RegistryClient own;
+    private final boolean hasAllTopics;
+
+    /** The subjects that the primary has had in this run. The empty name stands for the registry. */
+    private final Set<String> knownSubjects = new HashSet<>(Set.of(""));
+
+    private long copiedRevision = RegistryExport.EMPTY_REVISION;
+    private boolean isRewinding;
+    private boolean hasSkippedIds;
+
+    /**
+     * A live version or a setting.
+     *
+     * @param removalList the list of an import in which it is removed
+     * @param version 0 for a setting, like the id
+     */
+    private record Entry(String removalList, String subject, int version, int id) {
+        ObjectNode removal() {
+            ObjectNode json = JsonNodeFactory.instance.objectNode();
+            if (!subject.isEmpty()) {
+                json.put("subject", subject);
+            }
+            return version == 0
+                    ? json
+                    : json.put("version", version).put("id", id).put("deleted", true);
+        }
+    }
+
+    /**
+     * @param rewinds whether this cluster may have versions from its time as the primary
+     * @param hasAllTopics false if this cluster can have applications of its own, whose subjects stay
+     */
+    public SchemaMirror(
+            RegistryTransport primary,
+            RegistryTransport standby,
+            boolean rewinds,
+            boolean hasAllTopics,
+            TransferWarnings warnings) {
+        this.source = new RegistryClient(primary);
+        this.target = new SchemaImport(standby, SchemaImport.Purpose.STANDBY, warnings);
+        this.own = new RegistryClient(standby);
+        this.hasAllTopics = hasAllTopics;
+        this.isRewinding = rewinds;
+    }
+
+    /** Returns whether there was a change to copy. */
+    public boolean copyChanges() {
+        if (!hasSkippedIds) {
+            target.skipFirstIds(QUERY);
+            hasSkippedIds = true;
+        }
+        Optional<RegistryExport<List<Entry>>> export = read(source, "primary", copiedRevision, this::copy);
+        export.ifPresent(copied -> {
+            Set<Entry> wanted = new HashSet<>();
+            copied.pages().forEach(wanted::addAll);
+            removeOthers(wanted);
+            copiedRevision = copied.revision();
+            isRewinding = false;
+        });
+        return export.isPresent();
+    }
+
+    private List<Entry> copy(String text) {
+        ObjectNode page = target.parse(text);
+        target.add(page, QUERY + "&rewind=" + isRewinding);
+        return entries(page);
+    }
+
+    private static List<Entry> entries(JsonNode page) {
+        List<Entry> entries = new ArrayList<>();
+        page.path("versions")
+                .valueStream()
+                .filter(version -> !version.path("deleted").asBoolean())
+                .forEach(version -> entries.add(entry("versions", version)));
+        page.path("configs").forEach(config -> entries.add(entry("removedConfigs", config)));
+        page.path("modes").forEach(mode -> entries.add(entry("removedModes", mode)));
+        return entries;
+    }
+
+    private static Entry entry(String removalList, JsonNode json) {
+        return new Entry(
+                removalList,
+                json.path("subject").asText(""),
+                json.path("version").asInt(),
+                json.path("id").asInt());
+    }
+
+    private void removeOthers(Set<Entry> wanted) {
+        wanted.forEach(entry -> knownSubjects.add(entry.subject()));
+        List<Entry> others =
+                read(own, "standby", RegistryExport.EMPTY_REVISION, page -> entries(target.parse(page))).stream()
+                        .flatMap(export -> export.pages().stream())
+                        .flatMap(List::stream)
+                        .filter(entry -> !wanted.contains(entry))
+                        .filter(entry -> knownSubjects.contains(entry.subject())
+                                || (hasAllTopics && !entry.subject().endsWith(RegistryExport.REWOUND)))
+                        .toList();
+        for (List<Entry> part : Lists.partition(others, REMOVALS_PER_PAGE)) {
+            ObjectNode page = JsonNodeFactory.instance.objectNode();
+            part.forEach(entry -> page.withArrayProperty(entry.removalList()).add(entry.removal()));
+            target.add(page, QUERY);
+        }
+    }
+
+    private static Optional<RegistryExport<List<Entry>>> read(
+            RegistryClient registry, String role, long knownRevision, RegistryExport.PageSink<List<Entry>> sink) {
+        try {
+            return RegistryExport.read(registry, knownRevision, sink);
+        } catch (IOException e) {
+            throw RegistryUnavailableException.orRefusal(
+                    "read the schemas of the " + role, e, "Run 'millrace doctor' there.");
+        }
+    }
+}

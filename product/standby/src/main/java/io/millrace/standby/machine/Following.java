@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /** Follows the primary from cut to cut, and carries out a planned switch when an operator has asked for one. */
@@ -148,8 +149,9 @@ final class Following {
                     partition -> Optional.ofNullable(ends.getOrDefault(partition, at.found.primaryEnds.get(partition)))
                             .ifPresent(end -> known.put(partition, end)));
             at.found.primaryEnds = known;
-            at.found.uncopied =
-                    Map.copyOf(Maps.transformEntries(uncopied, (name, source) -> UncopiedTopic.of(name, source, ends)));
+            at.found.uncopied = uncopied.entrySet().stream()
+                    .collect(Collectors.toMap(
+                            Map.Entry::getKey, each -> UncopiedTopic.of(each.getKey(), each.getValue(), ends)));
             return then.get();
         });
     }

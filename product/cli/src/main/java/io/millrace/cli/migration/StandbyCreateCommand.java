@@ -127,15 +127,9 @@ final class StandbyCreateCommand extends StandbySubcommand {
             StandbyStatus before = status(admin);
             new OwnNames(admin, own, before, link).requireGroupsKept(primary);
             OwnNames.uncopiedGroups(primary, link).ifPresent(this::warn);
-            Primary ownSide =
-                    admin.call(DescribePrimaryCall.TYPE, new DescribePrimaryCall.Request(true, link.primaryId(), true));
-            Primary theirSide = primary.call(
-                    DescribePrimaryCall.TYPE, new DescribePrimaryCall.Request(true, own.clusterId(), true));
-            if (theirSide.isOlderThanCopyIn(ownSide)) {
-                throw CliException.failed("This cluster cannot follow " + from + ". " + StandbyStatus.LOST_HISTORY);
-            }
+            RewindPreview preview = compare(admin, primary, own.clusterId(), link.primaryId(), before);
             if (rewinds) {
-                showRewind(admin, new RewindPreview(ownSide, theirSide, before), link, omitted);
+                showRewind(admin, preview, link, omitted);
             }
             if (!isConfirmed(
                     confirmation,
@@ -145,7 +139,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
             }
             Settings settings =
                     admin.call(CreateStandbyCall.TYPE, new CreateStandbyCall.Request(link, List.of(), omitted));
-            tellAddresses(primary, theirSide, link.reversed(own.clusterId(), wayBack));
+            tellAddresses(primary, preview.primary(), link.reversed(own.clusterId(), wayBack));
             OwnNames.writableTopics(own, before, settings).ifPresent(this::warn);
             PairedClients.introduce(admin, own.clusterId(), primary, link).forEach(this::warn);
             PairedClients.passwords(link, settings.included().isEmpty(), described.users())
@@ -161,6 +155,17 @@ final class StandbyCreateCommand extends StandbySubcommand {
                     PairedClients.addresses(wayBack));
         }
         return ExitCode.DONE;
+    }
+
+    /** Describes each cluster as the other one sees it, and refuses a primary that has lost a state that this cluster has copied. */
+    private RewindPreview compare(
+            ClusterAdmin admin, ClusterAdmin primary, String ownId, String primaryId, StandbyStatus status) {
+        Primary own = admin.call(DescribePrimaryCall.TYPE, new DescribePrimaryCall.Request(true, primaryId, true));
+        Primary other = primary.call(DescribePrimaryCall.TYPE, new DescribePrimaryCall.Request(true, ownId, true));
+        if (other.isOlderThanCopyIn(own)) {
+            throw CliException.failed("This cluster cannot follow " + from + ". " + StandbyStatus.LOST_HISTORY);
+        }
+        return new RewindPreview(own, other, status);
     }
 
     /** A promoted cluster watches its former primary, which may have returned at another address. */

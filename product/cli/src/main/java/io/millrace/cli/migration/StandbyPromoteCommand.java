@@ -232,6 +232,7 @@ final class StandbyPromoteCommand extends StandbySubcommand {
         if (!topics.isEmpty()) {
             err().println(
                             "A promotion undoes these changes, which this cluster still delays. The other cluster does not get deleted records back."
+                                    + " A retention that is kept becomes the topic's own setting, also if it was a default: 'millrace config reset KEY --topic TOPIC' removes it."
                                     + " Groups and queues keep the primary's offsets, also if those have passed deleted records: to read such records, use 'millrace group reset GROUP --from START'.");
             topics.forEach(topic -> err().println("  " + topic.name() + ": " + Table.printable(topic.heldBack())));
             err().flush();

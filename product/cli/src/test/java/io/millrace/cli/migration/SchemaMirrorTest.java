@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Copies one registry to another as a standby does, and compares the two through the requests of clients. */
@@ -38,8 +39,8 @@ class SchemaMirrorTest {
         standby.close();
     }
 
-    private SchemaMirror mirror(boolean rewinds, boolean hasAllTopics) {
-        return new SchemaMirror(primary, standby, rewinds, hasAllTopics, new TransferWarnings(new TransferListener() {
+    private SchemaMirror mirror(boolean rewinds) {
+        return new SchemaMirror(primary, standby, rewinds, new TransferWarnings(new TransferListener() {
             @Override
             public void progress(String status) {}
 
@@ -54,10 +55,14 @@ class SchemaMirrorTest {
         return registry.send(new RegistryRequest(method, target, body));
     }
 
-    private static JsonNode get(MemoryRegistry registry, String target) throws IOException {
+    private static JsonNode get(MemoryRegistry registry, String target) {
         RegistryResponse response = send(registry, "GET", target, "");
         assertThat(response.status()).as("%s: %s", target, response.body()).isEqualTo(200);
-        return JSON.readTree(response.body());
+        try {
+            return JSON.readTree(response.body());
+        } catch (IOException e) {
+            throw new AssertionError(response.body(), e);
+        }
     }
 
     /** @param referenced the subject whose first version the schema uses, or empty */
@@ -88,7 +93,7 @@ class SchemaMirrorTest {
     }
 
     /** Returns what clients see of the subjects and of the whole registry. */
-    private static Map<String, String> view(MemoryRegistry registry) throws IOException {
+    private static Map<String, String> view(MemoryRegistry registry) {
         Map<String, String> view = new TreeMap<>();
         List<String> targets = new ArrayList<>(List.of("/config", "/mode"));
         for (String subject : SUBJECTS) {
@@ -104,6 +109,20 @@ class SchemaMirrorTest {
             }
         }
         return view;
+    }
+
+    /** Returns the text of a schema in the standby, and the texts to which its references lead. */
+    private String meaning(int id) {
+        JsonNode schema = get(standby, "/schemas/ids/" + id);
+        return schema.path("schema").asText()
+                + schema.path("references")
+                        .valueStream()
+                        .map(reference -> get(
+                                standby,
+                                "/subjects/" + reference.path("subject").asText() + "/versions/"
+                                        + reference.path("version") + "?deleted=true"))
+                        .map(version -> meaning(version.path("id").asInt()))
+                        .toList();
     }
 
     /** The registry refuses many of these changes, as it does those of careless users. */
@@ -135,9 +154,9 @@ class SchemaMirrorTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void standbyEqualsThePrimaryThroughChangesRestartsAndFailovers(long seed) throws IOException {
+    void standbyEqualsThePrimaryThroughChangesRestartsAndFailovers(long seed) {
         var random = new Random(seed);
-        SchemaMirror mirror = mirror(false, true);
+        SchemaMirror mirror = mirror(false);
         Map<Integer, String> copied = new HashMap<>();
         for (int round = 0; round < 100; round++) {
             for (int count = random.nextInt(8); count > 0; count--) {
@@ -151,7 +170,7 @@ class SchemaMirrorTest {
                 change(random);
             }
             if (event == 0 || event == 1) {
-                mirror = mirror(event == 0, true);
+                mirror = mirror(event == 0);
             }
 
             var _ = mirror.copyChanges();
@@ -160,46 +179,62 @@ class SchemaMirrorTest {
             assertThat(mirror.copyChanges()).isFalse();
             get(standby, "/schemas")
                     .valueStream()
-                    .filter(version -> version.path("references").isEmpty())
                     .forEach(version -> copied.put(
-                            version.path("id").asInt(), version.path("schema").asText()));
+                            version.path("id").asInt(),
+                            meaning(version.path("id").asInt())));
             for (var each : copied.entrySet()) {
-                assertThat(get(standby, "/schemas/ids/" + each.getKey())
-                                .path("schema")
-                                .asText())
-                        .isEqualTo(each.getValue());
+                assertThat(meaning(each.getKey())).isEqualTo(each.getValue());
             }
+        }
+        try (var restored = new MemoryRegistry()) {
+            RegistryResponse response = send(
+                    restored,
+                    "POST",
+                    "/millrace/import",
+                    get(standby, "/millrace/export").toString());
+            assertThat(response.status()).as(response.body()).isEqualTo(200);
         }
     }
 
-    @Test
-    void subjectThatIsRegisteredAgainReplacesTheOldOneAndThoseThatReferToIt() throws IOException {
-        SchemaMirror mirror = mirror(false, true);
+    @ParameterizedTest
+    @CsvSource({"1, false, a.removed", "2, false, a.removed", "2, true, a.rewound"})
+    void schemaKeepsItsMeaningIfThePrimaryReplacesTheVersionThatItRefersTo(
+            int newField, boolean rewinds, String aside) {
         assertThat(register("a", 1, "").status()).isEqualTo(200);
         assertThat(register("b", 1, "a").status()).isEqualTo(200);
-        assertThat(mirror.copyChanges()).isTrue();
+        assertThat(mirror(false).copyChanges()).isTrue();
+        String before = meaning(2);
         purge("/subjects/b");
         purge("/subjects/a");
-        assertThat(register("a", 2, "").status()).isEqualTo(200);
+        assertThat(register("a", newField, "").status()).isEqualTo(200);
+        assertThat(register("b", 1, "a").status()).isEqualTo(200);
 
-        assertThat(mirror.copyChanges()).isTrue();
+        assertThat(mirror(rewinds).copyChanges()).isTrue();
 
-        assertThat(get(standby, "/subjects")).hasToString("[\"a\"]");
-        assertThat(get(standby, "/subjects?deleted=true")).hasToString("[\"a\",\"a.removed\"]");
-        assertThat(warnings).hasSize(2).first().asString().contains("has deleted version 1 of subject 'b'");
+        assertThat(view(standby)).isEqualTo(view(primary));
+        assertThat(meaning(2)).isEqualTo(before);
+        assertThat(get(standby, "/subjects")).hasSize(rewinds ? 4 : 2);
+        assertThat(warnings).hasSize(2).first().asString().contains(aside);
+        exchangeRoles();
+        assertThat(mirror(false).copyChanges()).isTrue();
+        assertThat(meaning(2)).isEqualTo(before);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void standbyKeepsItsOwnSubjectOnlyIfTheLinkLeavesOutTopics(boolean hasAllTopics) throws IOException {
+    @Test
+    void standbyKeepsASubjectFromBeforeTheLinkWithItsLevel() {
         assertThat(register("a", 1, "").status()).isEqualTo(200);
-        assertThat(mirror(false, true).copyChanges()).isTrue();
+        assertThat(mirror(false).copyChanges()).isTrue();
         exchangeRoles();
         assertThat(register("b", 1, "").status()).isEqualTo(200);
+        assertThat(send(primary, "PUT", "/config/b", "{\"compatibility\":\"FULL\"}")
+                        .status())
+                .isEqualTo(200);
         exchangeRoles();
+        purge("/subjects/a");
 
-        assertThat(mirror(false, hasAllTopics).copyChanges()).isTrue();
+        assertThat(mirror(false).copyChanges()).isTrue();
 
-        assertThat(get(standby, "/subjects")).hasSize(hasAllTopics ? 1 : 2);
+        assertThat(get(standby, "/subjects")).hasToString("[\"b\"]");
+        assertThat(get(standby, "/config/b").toString()).contains("FULL");
     }
 }

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Gives the registry of a standby the versions, compatibility levels and modes of its primary. A version that the primary lacks is only soft-deleted, because
@@ -27,10 +28,9 @@ public final class SchemaMirror {
     private final RegistryClient source;
     private final SchemaImport target;
     private final RegistryClient own;
-    private final boolean hasAllTopics;
 
-    /** The subjects that the primary has had in this run. The empty name stands for the registry. */
-    private final Set<String> knownSubjects = new HashSet<>(Set.of(""));
+    /** The highest id that the primary has assigned or skipped. */
+    private int highestId;
 
     private long copiedRevision = RegistryExport.EMPTY_REVISION;
     private boolean isRewinding;
@@ -54,20 +54,12 @@ public final class SchemaMirror {
         }
     }
 
-    /**
-     * @param rewinds whether this cluster may have versions from its time as the primary
-     * @param hasAllTopics false if this cluster can have applications of its own, whose subjects stay
-     */
+    /** @param rewinds whether this cluster may have versions from its time as the primary */
     public SchemaMirror(
-            RegistryTransport primary,
-            RegistryTransport standby,
-            boolean rewinds,
-            boolean hasAllTopics,
-            TransferWarnings warnings) {
+            RegistryTransport primary, RegistryTransport standby, boolean rewinds, TransferWarnings warnings) {
         this.source = new RegistryClient(primary);
         this.target = new SchemaImport(standby, SchemaImport.Purpose.STANDBY, warnings);
         this.own = new RegistryClient(standby);
-        this.hasAllTopics = hasAllTopics;
         this.isRewinding = rewinds;
     }
 
@@ -90,6 +82,7 @@ public final class SchemaMirror {
 
     private List<Entry> copy(String text) {
         ObjectNode page = target.parse(text);
+        highestId = Math.max(highestId, page.path("highestId").asInt());
         target.add(page, QUERY + "&rewind=" + isRewinding);
         return entries(page);
     }
@@ -113,16 +106,20 @@ public final class SchemaMirror {
                 json.path("id").asInt());
     }
 
+    /** A subject stays if a rewind has made it, or if this cluster has had it before the link: its id then lies beyond those of the primary. */
     private void removeOthers(Set<Entry> wanted) {
-        wanted.forEach(entry -> knownSubjects.add(entry.subject()));
-        List<Entry> others =
+        List<Entry> present =
                 read(own, "standby", RegistryExport.EMPTY_REVISION, page -> entries(target.parse(page))).stream()
                         .flatMap(export -> export.pages().stream())
                         .flatMap(List::stream)
-                        .filter(entry -> !wanted.contains(entry))
-                        .filter(entry -> knownSubjects.contains(entry.subject())
-                                || (hasAllTopics && !entry.subject().endsWith(RegistryExport.REWOUND)))
                         .toList();
+        Set<String> kept = present.stream()
+                .filter(entry -> entry.id() > highestId || entry.subject().endsWith(RegistryExport.REWOUND))
+                .map(Entry::subject)
+                .collect(Collectors.toSet());
+        List<Entry> others = present.stream()
+                .filter(entry -> !wanted.contains(entry) && !kept.contains(entry.subject()))
+                .toList();
         for (List<Entry> part : Lists.partition(others, REMOVALS_PER_PAGE)) {
             ObjectNode page = JsonNodeFactory.instance.objectNode();
             part.forEach(entry -> page.withArrayProperty(entry.removalList()).add(entry.removal()));

@@ -65,7 +65,8 @@ record ImportRoute(Parsers parsers) {
 
     private Page read(Call call, List<String> warnings) {
         JsonFields body = call.body(ErrorCode.INVALID_SCHEMA);
-        boolean force = call.target().flag("force");
+        // The primary can have kept a schema that its standby has deleted, with references that have moved since.
+        boolean force = call.target().flag("force") || call.target().flag(RegistryRequest.AS_STANDBY);
         Optional<Mirror> mirror = Optional.of(call.target())
                 .filter(target -> target.flag(RegistryRequest.AS_STANDBY))
                 .map(target -> new Mirror(
@@ -99,9 +100,8 @@ record ImportRoute(Parsers parsers) {
         return entries(body, name).stream().map(ImportRoute::scope).toList();
     }
 
-    private static List<String> makeRoom(Changes changes, ImportedVersion version, Optional<Mirror> mirror) {
-        return mirror.map(present -> Mirroring.makeRoom(changes, version.version(), present.rewinds()))
-                .orElse(List.of());
+    private static Optional<String> makeRoom(Changes changes, ImportedVersion version, Optional<Mirror> mirror) {
+        return mirror.flatMap(present -> Mirroring.makeRoom(changes, version.version(), present.rewinds()));
     }
 
     private static List<JsonFields> entries(JsonFields body, String name) {
@@ -167,7 +167,7 @@ record ImportRoute(Parsers parsers) {
         int imported = 0;
         List<String> warnings = new ArrayList<>();
         for (ImportedVersion version : page.versions()) {
-            warnings.addAll(makeRoom(changes, version, page.mirror()));
+            makeRoom(changes, version, page.mirror()).ifPresent(warnings::add);
             RegistryState before = changes.state();
             SubjectVersion here = version.apply(changes, page.force());
             imported += before.subject(here.subject()).versions().containsKey(here.version()) ? 0 : 1;

@@ -112,7 +112,7 @@ public final class RegistryApi implements AutoCloseable {
                                             route.parameters(target.path()),
                                             request.body(),
                                             caller,
-                                            standby.guard(source, target, caller),
+                                            standby.guard(source, request.method(), target, caller),
                                             state)),
                             pool)
                     .exceptionally(failure -> error(request, failure));

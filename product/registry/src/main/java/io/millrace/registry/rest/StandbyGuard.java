@@ -21,10 +21,14 @@ import java.util.function.Supplier;
 public record StandbyGuard(Supplier<Optional<String>> newIds, Supplier<Optional<String>> changes) {
     public static final StandbyGuard NONE = new StandbyGuard(Optional::empty, Optional::empty);
 
-    /** Returns the store for a request. An import needs a permission on the cluster, so other users cannot pass as the standby. */
-    RegistryStore guard(RegistryStore store, Target target, RegistryCaller caller) {
+    /**
+     * Returns the store for a request. An import needs a permission on the cluster, so other users cannot pass as the standby. Clients can delete
+     * soft-deleted versions permanently, because the copy never does.
+     */
+    RegistryStore guard(RegistryStore store, String method, Target target, RegistryCaller caller) {
         boolean isAllowed = caller.equals(RegistryCaller.BROKER)
-                || (target.path().equals(List.of("millrace", "import")) && target.flag(RegistryRequest.AS_STANDBY));
+                || (target.path().equals(List.of("millrace", "import")) && target.flag(RegistryRequest.AS_STANDBY))
+                || (method.equals("DELETE") && target.path().getFirst().equals("subjects") && target.flag("permanent"));
         return changes.get()
                 .filter(_ -> !isAllowed)
                 .<RegistryStore>map(reason -> new Refusing(store, reason))

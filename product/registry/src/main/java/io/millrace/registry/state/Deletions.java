@@ -78,7 +78,8 @@ public final class Deletions {
         versions.forEach(version -> requireUnreferenced(before, version, deleted, permanent));
         for (SubjectVersion version : versions) {
             if (permanent) {
-                remove(changes, version);
+                changes.add(new VersionRemoved(version.subject(), version.version()));
+                retireIfUnused(changes, before.schemaOf(version));
             } else {
                 changes.add(new VersionSet(version.softDeleted()));
             }
@@ -92,13 +93,6 @@ public final class Deletions {
                 changes.add(new ModeSet(name, null));
             }
         }
-    }
-
-    /** Deletes a version permanently, without any check. */
-    static void remove(Changes changes, SubjectVersion version) {
-        StoredSchema schema = changes.state().schemaOf(version);
-        changes.add(new VersionRemoved(version.subject(), version.version()));
-        retireIfUnused(changes, schema);
     }
 
     /** A soft-deleted schema is still read by its id, so it needs its references until it is permanently deleted. */

@@ -79,7 +79,7 @@ public record ImportedVersion(
         RegistryState state = changes.state();
         UUID derived = Registration.guid(state, added);
         UUID chosen = guid == null ? derived : guid;
-        if (state.schemasWithGuid(chosen).anyMatch(other -> !other.content().isSameAs(added))) {
+        if (state.schemasWithGuid(chosen).anyMatch(other -> !mayShareGuid(state, other.content(), added))) {
             throw conflict("the GUID " + chosen + " belongs to another schema here. Use an empty registry.");
         }
         StoredSchema unused = state.schemaIndex().byId().get(version.id());
@@ -93,6 +93,13 @@ public record ImportedVersion(
         }
         changes.reserveIds(version.id());
         changes.add(new SchemaAdded(new StoredSchema(version.id(), chosen, added)));
+    }
+
+    /** A standby can keep a schema whose references have moved to other subjects, beside one with the former references. */
+    private static boolean mayShareGuid(RegistryState state, SchemaContent one, SchemaContent other) {
+        return one.isSameAs(other)
+                || (!one.references().equals(other.references())
+                        && Registration.referencedGuids(state, one).equals(Registration.referencedGuids(state, other)));
     }
 
     private RegistryException conflict(String reason) {

@@ -1,16 +1,16 @@
 package io.millrace.registry.state;
 
 import io.millrace.formats.registry.RegistryExport;
+import io.millrace.formats.schema.SchemaReference;
 import io.millrace.registry.state.RegistryRecord.ConfigSet;
 import io.millrace.registry.state.RegistryRecord.ModeSet;
+import io.millrace.registry.state.RegistryRecord.SchemaAdded;
 import io.millrace.registry.state.RegistryRecord.VersionRemoved;
 import io.millrace.registry.state.RegistryRecord.VersionSet;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Lets the registry of a standby give way to its primary's, in any mode. Schemas stay readable by their ids, because the standby keeps deleted records for a time. */
@@ -24,48 +24,60 @@ public final class Mirroring {
      * Prepares the import of a version of the primary: restores this registry's version if it is only soft-deleted, or moves it aside if it has another id.
      *
      * @param rewinds whether this cluster was the primary, and may have the only copy of its version
-     * @return sentences about what was moved or lost
+     * @return a sentence if a version has moved
      */
-    public static List<String> makeRoom(Changes changes, SubjectVersion wanted, boolean rewinds) {
+    public static Optional<String> makeRoom(Changes changes, SubjectVersion wanted, boolean rewinds) {
         SubjectVersion present =
                 changes.state().subject(wanted.subject()).versions().get(wanted.version());
         if (present == null) {
-            return List.of();
+            return Optional.empty();
         }
         if (present.id() == wanted.id()) {
             if (!wanted.deleted() && !present.equals(wanted)) {
                 changes.add(new VersionSet(wanted));
             }
-            return List.of();
+            return Optional.empty();
         }
-        List<String> notes = removeReferrers(changes, present);
-        String aside = present.subject() + (rewinds ? RegistryExport.REWOUND : REMOVED);
-        changes.add(
-                new VersionSet(new SubjectVersion(aside, present.id(), present.id(), !rewinds, present.timestampMs())));
+        var aside = new SubjectVersion(
+                present.subject() + (rewinds ? RegistryExport.REWOUND : REMOVED),
+                present.id(),
+                present.id(),
+                !rewinds,
+                present.timestampMs());
+        changes.add(new VersionSet(aside));
+        RegistryState state = changes.state();
+        state.referrers(present)
+                .map(state::schemaOf)
+                .distinct()
+                .forEach(schema -> changes.add(new SchemaAdded(relocated(schema, present, aside))));
         changes.add(new VersionRemoved(present.subject(), present.version()));
-        notes.add("The primary has another " + present.label() + ". This cluster's is now version " + present.id()
-                + " of " + aside + '.');
-        return notes;
+        return Optional.of(
+                "The primary has another " + present.label() + ". This cluster's is now " + aside.label() + '.');
     }
 
-    /** A reference names a version, so it would lead to the primary's schema. Without recursion, because a chain can have any length. */
-    private static List<String> removeReferrers(Changes changes, SubjectVersion version) {
-        List<String> notes = new ArrayList<>();
-        Deque<SubjectVersion> path = new ArrayDeque<>(List.of(version));
-        while (true) {
-            Optional<SubjectVersion> referrer =
-                    changes.state().referrers(path.getLast()).findFirst();
-            if (referrer.isPresent()) {
-                path.addLast(referrer.get());
-            } else if (path.size() == 1) {
-                return notes;
-            } else {
-                SubjectVersion last = path.removeLast();
-                Deletions.remove(changes, last);
-                notes.add("The standby has deleted " + last.label() + " with the id " + last.id()
-                        + ", because it depends on the replaced " + version.label() + '.');
-            }
-        }
+    /**
+     * Lets the references of a schema follow a version that moves. Its meaning, id and GUID stay. Its fingerprints change, because the same text with the
+     * former references is now another schema.
+     */
+    private static StoredSchema relocated(StoredSchema schema, SubjectVersion from, SubjectVersion to) {
+        SchemaContent content = schema.content();
+        List<SchemaReference> references = content.references().stream()
+                .map(reference -> reference.subject().equals(from.subject()) && reference.version() == from.version()
+                        ? new SchemaReference(reference.name(), to.subject(), to.version())
+                        : reference)
+                .toList();
+        UUID fingerprint = Fingerprints.of(content.type(), content.text().expand(), references);
+        return new StoredSchema(
+                schema.id(),
+                schema.guid(),
+                new SchemaContent(
+                        content.type(),
+                        content.text(),
+                        references,
+                        content.metadata(),
+                        content.ruleSet(),
+                        fingerprint,
+                        fingerprint));
     }
 
     /** @param config null to remove it */

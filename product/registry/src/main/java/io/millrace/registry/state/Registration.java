@@ -3,6 +3,7 @@ package io.millrace.registry.state;
 import io.millrace.formats.schema.SchemaReference;
 import io.millrace.registry.state.RegistryRecord.SchemaAdded;
 import io.millrace.registry.state.RegistryRecord.VersionSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -83,11 +84,12 @@ public record Registration(
     }
 
     static UUID guid(RegistryState state, SchemaContent content) {
-        return Fingerprints.guid(
-                content,
-                content.references().stream()
-                        .map(reference ->
-                                state.schemaOf(state.resolve(reference)).guid())
-                        .toList());
+        return Fingerprints.guid(content, referencedGuids(state, content));
+    }
+
+    static List<UUID> referencedGuids(RegistryState state, SchemaContent content) {
+        return content.references().stream()
+                .map(reference -> state.schemaOf(state.resolve(reference)).guid())
+                .toList();
     }
 }

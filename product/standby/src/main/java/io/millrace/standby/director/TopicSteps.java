@@ -70,7 +70,6 @@ final class TopicSteps {
                 new ClusterRegistry(clusters.other()),
                 new ClusterRegistry(clusters.own()),
                 clusters.link.rewinds(),
-                clusters.link.hasAllTopics(),
                 clusters.warnings));
     }
 

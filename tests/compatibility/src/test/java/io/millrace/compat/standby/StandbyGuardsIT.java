@@ -170,7 +170,10 @@ class StandbyGuardsIT {
                     .containsPattern("(?m)^millrace_standby_problems 0")
                     .containsPattern("(?m)^millrace_standby_lag_seconds \\d");
 
+            // Only the logs are older. With older metadata, the whole link would stop.
             primary.kill();
+            Files.move(earlier.resolve("meta"), data.resolveSibling("earlier-meta"));
+            Files.move(data.resolve("meta"), earlier.resolve("meta"));
             Files.move(data, data.resolveSibling("later"));
             Files.move(earlier, data);
             primary.startAgain();

@@ -21,7 +21,6 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Copies one registry to another as a standby does, and compares the two through the requests of clients. */
@@ -39,8 +38,8 @@ class SchemaMirrorTest {
         standby.close();
     }
 
-    private SchemaMirror mirror(boolean rewinds) {
-        return new SchemaMirror(primary, standby, rewinds, new TransferWarnings(new TransferListener() {
+    private SchemaMirror mirror() {
+        return new SchemaMirror(primary, standby, new TransferWarnings(new TransferListener() {
             @Override
             public void progress(String status) {}
 
@@ -156,7 +155,7 @@ class SchemaMirrorTest {
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void standbyEqualsThePrimaryThroughChangesRestartsAndFailovers(long seed) {
         var random = new Random(seed);
-        SchemaMirror mirror = mirror(false);
+        SchemaMirror mirror = mirror();
         Map<Integer, String> copied = new HashMap<>();
         for (int round = 0; round < 100; round++) {
             for (int count = random.nextInt(8); count > 0; count--) {
@@ -170,13 +169,12 @@ class SchemaMirrorTest {
                 change(random);
             }
             if (event == 0 || event == 1) {
-                mirror = mirror(event == 0);
+                mirror = mirror();
             }
 
             var _ = mirror.copyChanges();
 
             assertThat(view(standby)).as("round %d", round).isEqualTo(view(primary));
-            assertThat(mirror.copyChanges()).isFalse();
             get(standby, "/schemas")
                     .valueStream()
                     .forEach(version -> copied.put(
@@ -197,44 +195,59 @@ class SchemaMirrorTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, false, a.removed", "2, false, a.removed", "2, true, a.rewound"})
-    void schemaKeepsItsMeaningIfThePrimaryReplacesTheVersionThatItRefersTo(
-            int newField, boolean rewinds, String aside) {
+    @ValueSource(ints = {1, 2})
+    void schemaKeepsItsMeaningIfThePrimaryReplacesTheVersionThatItRefersTo(int newField) {
         assertThat(register("a", 1, "").status()).isEqualTo(200);
         assertThat(register("b", 1, "a").status()).isEqualTo(200);
-        assertThat(mirror(false).copyChanges()).isTrue();
+        assertThat(mirror().copyChanges()).isTrue();
         String before = meaning(2);
         purge("/subjects/b");
         purge("/subjects/a");
         assertThat(register("a", newField, "").status()).isEqualTo(200);
         assertThat(register("b", 1, "a").status()).isEqualTo(200);
 
-        assertThat(mirror(rewinds).copyChanges()).isTrue();
+        assertThat(mirror().copyChanges()).isTrue();
 
         assertThat(view(standby)).isEqualTo(view(primary));
         assertThat(meaning(2)).isEqualTo(before);
-        assertThat(get(standby, "/subjects")).hasSize(rewinds ? 4 : 2);
-        assertThat(warnings).hasSize(2).first().asString().contains(aside);
+        assertThat(get(standby, "/subjects")).hasSize(2);
+        assertThat(warnings).hasSize(2).first().asString().contains("a.rewound");
         exchangeRoles();
-        assertThat(mirror(false).copyChanges()).isTrue();
+        assertThat(mirror().copyChanges()).isTrue();
         assertThat(meaning(2)).isEqualTo(before);
     }
 
     @Test
-    void standbyKeepsASubjectFromBeforeTheLinkWithItsLevel() {
+    void standbyFollowsAPrimaryThatRestoresDeletedSchemas() {
         assertThat(register("a", 1, "").status()).isEqualTo(200);
-        assertThat(mirror(false).copyChanges()).isTrue();
-        exchangeRoles();
-        assertThat(register("b", 1, "").status()).isEqualTo(200);
-        assertThat(send(primary, "PUT", "/config/b", "{\"compatibility\":\"FULL\"}")
-                        .status())
-                .isEqualTo(200);
-        exchangeRoles();
+        assertThat(register("b", 1, "a").status()).isEqualTo(200);
+        SchemaMirror mirror = mirror();
+        assertThat(mirror.copyChanges()).isTrue();
+        String backup = get(primary, "/millrace/export").toString();
+        purge("/subjects/b");
         purge("/subjects/a");
+        assertThat(register("a", 2, "").status()).isEqualTo(200);
+        assertThat(mirror.copyChanges()).isTrue();
+        purge("/subjects/a");
+        assertThat(send(primary, "POST", "/millrace/import", backup).status()).isEqualTo(200);
 
-        assertThat(mirror(false).copyChanges()).isTrue();
+        assertThat(mirror.copyChanges()).isTrue();
 
-        assertThat(get(standby, "/subjects")).hasToString("[\"b\"]");
-        assertThat(get(standby, "/config/b").toString()).contains("FULL");
+        assertThat(view(standby)).isEqualTo(view(primary));
+    }
+
+    @Test
+    void primaryThatTakesItsRoleBackSkipsTheIdsOfTheOtherCluster() {
+        assertThat(register("a", 1, "").status()).isEqualTo(200);
+        assertThat(mirror().copyChanges()).isTrue();
+        exchangeRoles();
+        assertThat(register("a", 2, "").body()).contains("\"id\":1002");
+        exchangeRoles();
+
+        assertThat(mirror().copyChanges()).isTrue();
+
+        assertThat(view(standby)).isEqualTo(view(primary));
+        assertThat(meaning(1002)).contains("f2");
+        assertThat(register("a", 3, "").body()).contains("\"id\":1003");
     }
 }

@@ -19,9 +19,6 @@ public record RegistryExport<T>(long revision, int versions, List<T> pages) {
     /** The revision of a registry to which nothing was ever written. */
     public static final long EMPTY_REVISION = 0;
 
-    /** Ends the name of the subject that gets the versions which only a former primary has. */
-    public static final String REWOUND = ".rewound";
-
     private static final int SNAPSHOT_LOST = 40902;
     private static final int ATTEMPTS_MAX = 5;
 

@@ -15,7 +15,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Gives the registry of a standby the versions, compatibility levels and modes of its primary. A version that the primary lacks is only soft-deleted, because
@@ -29,11 +28,7 @@ public final class SchemaMirror {
     private final SchemaImport target;
     private final RegistryClient own;
 
-    /** The highest id that the primary has assigned or skipped. */
-    private int highestId;
-
     private long copiedRevision = RegistryExport.EMPTY_REVISION;
-    private boolean isRewinding;
     private boolean hasSkippedIds;
 
     /**
@@ -54,13 +49,10 @@ public final class SchemaMirror {
         }
     }
 
-    /** @param rewinds whether this cluster may have versions from its time as the primary */
-    public SchemaMirror(
-            RegistryTransport primary, RegistryTransport standby, boolean rewinds, TransferWarnings warnings) {
+    public SchemaMirror(RegistryTransport primary, RegistryTransport standby, TransferWarnings warnings) {
         this.source = new RegistryClient(primary);
         this.target = new SchemaImport(standby, SchemaImport.Purpose.STANDBY, warnings);
         this.own = new RegistryClient(standby);
-        this.isRewinding = rewinds;
     }
 
     /** Returns whether there was a change to copy. */
@@ -75,15 +67,13 @@ public final class SchemaMirror {
             copied.pages().forEach(wanted::addAll);
             removeOthers(wanted);
             copiedRevision = copied.revision();
-            isRewinding = false;
         });
         return export.isPresent();
     }
 
     private List<Entry> copy(String text) {
         ObjectNode page = target.parse(text);
-        highestId = Math.max(highestId, page.path("highestId").asInt());
-        target.add(page, QUERY + "&rewind=" + isRewinding);
+        target.add(page, QUERY);
         return entries(page);
     }
 
@@ -106,24 +96,36 @@ public final class SchemaMirror {
                 json.path("id").asInt());
     }
 
-    /** A subject stays if a rewind has made it, or if this cluster has had it before the link: its id then lies beyond those of the primary. */
     private void removeOthers(Set<Entry> wanted) {
-        List<Entry> present =
+        List<Entry> others =
                 read(own, "standby", RegistryExport.EMPTY_REVISION, page -> entries(target.parse(page))).stream()
                         .flatMap(export -> export.pages().stream())
                         .flatMap(List::stream)
+                        .filter(entry -> !wanted.contains(entry))
                         .toList();
-        Set<String> kept = present.stream()
-                .filter(entry -> entry.id() > highestId || entry.subject().endsWith(RegistryExport.REWOUND))
-                .map(Entry::subject)
-                .collect(Collectors.toSet());
-        List<Entry> others = present.stream()
-                .filter(entry -> !wanted.contains(entry) && !kept.contains(entry.subject()))
-                .toList();
+        others.stream().mapToInt(Entry::id).max().ifPresent(this::reserveInPrimary);
         for (List<Entry> part : Lists.partition(others, REMOVALS_PER_PAGE)) {
             ObjectNode page = JsonNodeFactory.instance.objectNode();
             part.forEach(entry -> page.withArrayProperty(entry.removalList()).add(entry.removal()));
             target.add(page, QUERY);
+        }
+    }
+
+    /** This cluster may have assigned ids while both were primaries. It keeps them, so the primary must not give them to other schemas. */
+    private void reserveInPrimary(int id) {
+        try {
+            if (id > source.highestId()) {
+                var _ = source.send(new RegistryRequest(
+                        "POST",
+                        "/millrace/import",
+                        JsonNodeFactory.instance
+                                .objectNode()
+                                .put("highestId", id)
+                                .toString()));
+            }
+        } catch (IOException e) {
+            throw RegistryUnavailableException.orRefusal(
+                    "reserve the standby's schema ids in the primary", e, "Run 'millrace doctor' there.");
         }
     }
 

@@ -44,7 +44,7 @@ record ImportRoute(Parsers parsers) {
             Optional<Mirror> mirror) {}
 
     /** The page of a standby's primary replaces what differs here. The lists have the subjects whose settings the primary lacks. */
-    private record Mirror(boolean rewinds, List<String> removedConfigs, List<String> removedModes) {}
+    private record Mirror(List<String> removedConfigs, List<String> removedModes) {}
 
     private record Outcome(int imported, int existing, List<String> warnings) {}
 
@@ -69,8 +69,7 @@ record ImportRoute(Parsers parsers) {
         boolean force = call.target().flag("force") || call.target().flag(RegistryRequest.AS_STANDBY);
         Optional<Mirror> mirror = Optional.of(call.target())
                 .filter(target -> target.flag(RegistryRequest.AS_STANDBY))
-                .map(target -> new Mirror(
-                        target.flag("rewind"), scopes(body, "removedConfigs"), scopes(body, "removedModes")));
+                .map(_ -> new Mirror(scopes(body, "removedConfigs"), scopes(body, "removedModes")));
         List<ImportedVersion> versions = new ArrayList<>();
         Changes trial = new Changes(call.state(), 0);
         for (JsonFields fields : entries(body, "versions")) {
@@ -101,7 +100,7 @@ record ImportRoute(Parsers parsers) {
     }
 
     private static Optional<String> makeRoom(Changes changes, ImportedVersion version, Optional<Mirror> mirror) {
-        return mirror.flatMap(present -> Mirroring.makeRoom(changes, version.version(), present.rewinds()));
+        return mirror.flatMap(_ -> Mirroring.makeRoom(changes, version.version()));
     }
 
     private static List<JsonFields> entries(JsonFields body, String name) {

@@ -20,11 +20,14 @@ public record ImportedVersion(
     /**
      * Adds the version, unless the registry has it. Soft-deletes it if the other registry has.
      *
-     * @param force allows the id of another schema that was permanently deleted
+     * @param force allows the id of another schema that was permanently deleted, and other references to the same schemas
      * @return the version that was added, or that the registry had before
      * @throws RegistryException with IMPORT_CONFLICT if the id, the GUID or the version stands for another schema
      */
     public SubjectVersion apply(Changes changes, boolean force) {
+        if (force) {
+            takeReferences(changes);
+        }
         RegistryState state = changes.state();
         Optional<StoredSchema> known = state.schema(version.id());
         known.ifPresent(schema -> requireSame(state, schema));
@@ -56,6 +59,20 @@ public record ImportedVersion(
                 version.timestampMs() == 0 ? changes.nowMs() : version.timestampMs());
         changes.add(new VersionSet(added));
         return added;
+    }
+
+    /** A standby has moved the references of a schema that its primary has deleted, and then restored from a backup. */
+    private void takeReferences(Changes changes) {
+        SchemaContent wanted = content;
+        RegistryState state = changes.state();
+        if (wanted != null) {
+            state.schema(version.id())
+                    .filter(known -> known.guid().equals(guid)
+                            && !known.content().isSameAs(wanted)
+                            && mayShareGuid(state, known.content(), wanted))
+                    .ifPresent(
+                            known -> changes.add(new SchemaAdded(new StoredSchema(known.id(), known.guid(), wanted))));
+        }
     }
 
     private void requireSame(RegistryState state, StoredSchema known) {

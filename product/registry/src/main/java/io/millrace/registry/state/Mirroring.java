@@ -1,6 +1,5 @@
 package io.millrace.registry.state;
 
-import io.millrace.formats.registry.RegistryExport;
 import io.millrace.formats.schema.SchemaReference;
 import io.millrace.registry.state.RegistryRecord.ConfigSet;
 import io.millrace.registry.state.RegistryRecord.ModeSet;
@@ -15,18 +14,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Lets the registry of a standby give way to its primary's, in any mode. Schemas stay readable by their ids, because the standby keeps deleted records for a time. */
 public final class Mirroring {
-    /** Ends the name of the subject that gets, soft-deleted, the versions that the primary has replaced. */
-    private static final String REMOVED = ".removed";
+    /** Ends the name of the subject that gets, soft-deleted, the versions whose numbers the primary has given to other schemas. */
+    private static final String ASIDE = ".rewound";
 
     private Mirroring() {}
 
     /**
      * Prepares the import of a version of the primary: restores this registry's version if it is only soft-deleted, or moves it aside if it has another id.
      *
-     * @param rewinds whether this cluster was the primary, and may have the only copy of its version
      * @return a sentence if a version has moved
      */
-    public static Optional<String> makeRoom(Changes changes, SubjectVersion wanted, boolean rewinds) {
+    public static Optional<String> makeRoom(Changes changes, SubjectVersion wanted) {
         SubjectVersion present =
                 changes.state().subject(wanted.subject()).versions().get(wanted.version());
         if (present == null) {
@@ -38,12 +36,8 @@ public final class Mirroring {
             }
             return Optional.empty();
         }
-        var aside = new SubjectVersion(
-                present.subject() + (rewinds ? RegistryExport.REWOUND : REMOVED),
-                present.id(),
-                present.id(),
-                !rewinds,
-                present.timestampMs());
+        var aside =
+                new SubjectVersion(present.subject() + ASIDE, present.id(), present.id(), true, present.timestampMs());
         changes.add(new VersionSet(aside));
         RegistryState state = changes.state();
         state.referrers(present)

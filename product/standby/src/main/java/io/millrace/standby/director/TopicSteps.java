@@ -67,10 +67,7 @@ final class TopicSteps {
         this.clusters = clusters;
         this.changes = changes;
         this.schemas = Suppliers.memoize(() -> new SchemaMirror(
-                new ClusterRegistry(clusters.other()),
-                new ClusterRegistry(clusters.own()),
-                clusters.link.rewinds(),
-                clusters.warnings));
+                new ClusterRegistry(clusters.other()), new ClusterRegistry(clusters.own()), clusters.warnings));
     }
 
     List<TopicDefinition> read(List<String> names) {

@@ -249,7 +249,7 @@ class StandbyAbsenceIT {
                             .assertSucceeded()
                             .out())
                     .contains("long");
-            assertThat(east.millrace("schema", "show", "orders-value.rewound")
+            assertThat(east.millrace("schema", "show", "--id", "1")
                             .assertSucceeded()
                             .out())
                     .contains("string");

@@ -14,7 +14,10 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.client.AdminResponses;
 import io.millrace.client.ClusterAdmin;
 import io.millrace.client.OffsetReader;
+import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.StandbyLink;
+import io.millrace.migration.records.ClusterRegistry;
+import io.millrace.migration.schemas.SchemaMirror;
 import io.millrace.system.Amounts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -157,13 +160,18 @@ final class StandbyCreateCommand extends StandbySubcommand {
         return ExitCode.DONE;
     }
 
-    /** Describes each cluster as the other one sees it, and refuses a primary that has lost a state that this cluster has copied. */
+    /** Describes each cluster as the other one sees it, and refuses a primary that has lost a state that this cluster has copied, or has other schemas under its ids. */
     private RewindPreview compare(
             ClusterAdmin admin, ClusterAdmin primary, String ownId, String primaryId, StandbyStatus status) {
         Primary own = admin.call(DescribePrimaryCall.TYPE, new DescribePrimaryCall.Request(true, primaryId, true));
         Primary other = primary.call(DescribePrimaryCall.TYPE, new DescribePrimaryCall.Request(true, ownId, true));
         if (other.isOlderThanCopyIn(own)) {
             throw CliException.failed("This cluster cannot follow " + from + ". " + StandbyStatus.LOST_HISTORY);
+        }
+        if (own.standing()
+                .filter(standing -> standing.kind() != PairRole.Kind.STANDBY)
+                .isPresent()) {
+            new SchemaMirror(new ClusterRegistry(primary), new ClusterRegistry(admin), this::warn).check();
         }
         return new RewindPreview(own, other, status);
     }

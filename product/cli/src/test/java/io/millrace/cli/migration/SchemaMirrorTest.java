@@ -1,14 +1,13 @@
 package io.millrace.cli.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryResponse;
-import io.millrace.migration.TransferListener;
-import io.millrace.migration.cluster.TransferWarnings;
 import io.millrace.migration.schemas.SchemaMirror;
 import io.millrace.registry.rest.MemoryRegistry;
 import java.io.IOException;
@@ -39,15 +38,7 @@ class SchemaMirrorTest {
     }
 
     private SchemaMirror mirror() {
-        return new SchemaMirror(primary, standby, new TransferWarnings(new TransferListener() {
-            @Override
-            public void progress(String status) {}
-
-            @Override
-            public void warning(String warning) {
-                warnings.add(warning);
-            }
-        }));
+        return new SchemaMirror(primary, standby, warnings::add);
     }
 
     private static RegistryResponse send(MemoryRegistry registry, String method, String target, String body) {
@@ -170,6 +161,7 @@ class SchemaMirrorTest {
             }
             if (event == 0 || event == 1) {
                 mirror = mirror();
+                mirror.check();
             }
 
             var _ = mirror.copyChanges();
@@ -241,13 +233,39 @@ class SchemaMirrorTest {
         assertThat(register("a", 1, "").status()).isEqualTo(200);
         assertThat(mirror().copyChanges()).isTrue();
         exchangeRoles();
-        assertThat(register("a", 2, "").body()).contains("\"id\":1002");
+        assertThat(register("a", 2, "").body()).contains("\"id\":100002");
         exchangeRoles();
 
         assertThat(mirror().copyChanges()).isTrue();
 
         assertThat(view(standby)).isEqualTo(view(primary));
-        assertThat(meaning(1002)).contains("f2");
-        assertThat(register("a", 3, "").body()).contains("\"id\":1003");
+        assertThat(meaning(100002)).contains("f2");
+        assertThat(register("a", 3, "").body()).contains("\"id\":100003");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void checkRefusesAStandbyThatHasOrHadAnotherSchemaUnderAnIdOfThePrimary(boolean isDeleted) {
+        assertThat(register("b", 1, "").status()).isEqualTo(200);
+        if (isDeleted) {
+            purge("/subjects/b");
+        }
+        exchangeRoles();
+        assertThat(register("a", 1, "").status()).isEqualTo(200);
+
+        assertThatThrownBy(mirror()::check).hasMessageContaining("another schema here");
+    }
+
+    @Test
+    void primarySkipsTheIdOfAVersionThatTheStandbyHasSoftDeleted() {
+        assertThat(register("a", 1, "").status()).isEqualTo(200);
+        assertThat(register("b", 1, "").status()).isEqualTo(200);
+        assertThat(send(primary, "DELETE", "/subjects/b", "").status()).isEqualTo(200);
+        exchangeRoles();
+        assertThat(register("a", 1, "").status()).isEqualTo(200);
+
+        assertThat(mirror().copyChanges()).isTrue();
+
+        assertThat(register("c", 1, "").body()).contains("\"id\":3,");
     }
 }

@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Writes the pages of an export to the registry of the target. Existing versions stay, so any part can be repeated. Used by one thread. */
 public final class SchemaImport {
@@ -36,8 +37,11 @@ public final class SchemaImport {
     /** The source may have assigned further ids after it was last read, and clients and other systems still have them. */
     private static final int SKIPPED_IDS = 1_000;
 
+    /** The primary itself skips ids with each restore, also while its standby cannot reach it. */
+    private static final int SKIPPED_IDS_OF_STANDBY = 100 * SKIPPED_IDS;
+
     private final RegistryClient target;
-    private final TransferWarnings warnings;
+    private final Consumer<String> warnings;
     private final Purpose purpose;
 
     /** Whether the source has deleted it, for each version so far. */
@@ -71,10 +75,10 @@ public final class SchemaImport {
     }
 
     public SchemaImport(ClusterLogs target, Purpose purpose, TransferWarnings warnings) {
-        this(new ClusterRegistry(target), purpose, warnings);
+        this(new ClusterRegistry(target), purpose, warnings::add);
     }
 
-    SchemaImport(RegistryTransport target, Purpose purpose, TransferWarnings warnings) {
+    SchemaImport(RegistryTransport target, Purpose purpose, Consumer<String> warnings) {
         this.target = new RegistryClient(target);
         this.purpose = purpose;
         this.warnings = warnings;
@@ -88,8 +92,13 @@ public final class SchemaImport {
     /** @throws MigrationException if the target has conflicting schemas. Changes nothing */
     public void check(List<SavedPage> pages) {
         for (SavedPage page : pages) {
-            send("?dryRun=true", independentPart(parse(read(page))));
+            check(read(page), "?dryRun=true");
         }
+    }
+
+    /** @param query that of a dry run */
+    void check(String page, String query) {
+        send(query, independentPart(parse(page)));
     }
 
     /** Leaves out the versions that need an earlier page, which a dry run has not imported. */
@@ -123,9 +132,13 @@ public final class SchemaImport {
         }
     }
 
+    private int skippedIds() {
+        return purpose == Purpose.STANDBY ? SKIPPED_IDS_OF_STANDBY : SKIPPED_IDS;
+    }
+
     /** Keeps the first ids free, which a source without schemas may assign before it is read again. */
     void skipFirstIds(String query) {
-        ObjectNode page = JSON.createObjectNode().put("highestId", SKIPPED_IDS);
+        ObjectNode page = JSON.createObjectNode().put("highestId", skippedIds());
         page.putArray("versions");
         send(query, page);
     }
@@ -153,10 +166,10 @@ public final class SchemaImport {
         if (highestId > 0 && highestId < Integer.MAX_VALUE / 2) {
             page.put(
                     "highestId",
-                    highestId + SKIPPED_IDS); // in the same write, so that an interruption cannot separate them
+                    highestId + skippedIds()); // in the same write, so that an interruption cannot separate them
         }
         JsonNode result = send(query, page);
-        result.path("warnings").forEach(warning -> warnings.add(warning.asText()));
+        result.path("warnings").forEach(warning -> warnings.accept(warning.asText()));
         added += result.path("imported").asLong();
     }
 

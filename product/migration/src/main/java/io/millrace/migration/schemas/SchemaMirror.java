@@ -8,13 +8,14 @@ import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.RegistryExport;
 import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryTransport;
-import io.millrace.migration.cluster.TransferWarnings;
+import io.millrace.migration.MigrationException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Gives the registry of a standby the versions, compatibility levels and modes of its primary. A version that the primary lacks is only soft-deleted, because
@@ -32,12 +33,12 @@ public final class SchemaMirror {
     private boolean hasSkippedIds;
 
     /**
-     * A live version or a setting.
+     * A version or a setting.
      *
      * @param removalList the list of an import in which it is removed
      * @param version 0 for a setting, like the id
      */
-    private record Entry(String removalList, String subject, int version, int id) {
+    private record Entry(String removalList, String subject, int version, int id, boolean isDeleted) {
         ObjectNode removal() {
             ObjectNode json = JsonNodeFactory.instance.objectNode();
             if (!subject.isEmpty()) {
@@ -49,10 +50,24 @@ public final class SchemaMirror {
         }
     }
 
-    public SchemaMirror(RegistryTransport primary, RegistryTransport standby, TransferWarnings warnings) {
+    public SchemaMirror(RegistryTransport primary, RegistryTransport standby, Consumer<String> warnings) {
         this.source = new RegistryClient(primary);
         this.target = new SchemaImport(standby, SchemaImport.Purpose.STANDBY, warnings);
         this.own = new RegistryClient(standby);
+    }
+
+    /**
+     * Changes nothing.
+     *
+     * @throws MigrationException if an id stands for different schemas in the two clusters. The standby would misread the records that it copies
+     */
+    public void check() {
+        if (read(own, "standby", RegistryExport.EMPTY_REVISION, _ -> List.of()).isPresent()) {
+            var _ = read(source, "primary", RegistryExport.EMPTY_REVISION, page -> {
+                target.check(page, QUERY + "&dryRun=true");
+                return List.of();
+            });
+        }
     }
 
     /** Returns whether there was a change to copy. */
@@ -79,10 +94,7 @@ public final class SchemaMirror {
 
     private static List<Entry> entries(JsonNode page) {
         List<Entry> entries = new ArrayList<>();
-        page.path("versions")
-                .valueStream()
-                .filter(version -> !version.path("deleted").asBoolean())
-                .forEach(version -> entries.add(entry("versions", version)));
+        page.path("versions").valueStream().forEach(version -> entries.add(entry("versions", version)));
         page.path("configs").forEach(config -> entries.add(entry("removedConfigs", config)));
         page.path("modes").forEach(mode -> entries.add(entry("removedModes", mode)));
         return entries;
@@ -93,7 +105,8 @@ public final class SchemaMirror {
                 removalList,
                 json.path("subject").asText(""),
                 json.path("version").asInt(),
-                json.path("id").asInt());
+                json.path("id").asInt(),
+                json.path("deleted").asBoolean());
     }
 
     private void removeOthers(Set<Entry> wanted) {
@@ -104,7 +117,8 @@ public final class SchemaMirror {
                         .filter(entry -> !wanted.contains(entry))
                         .toList();
         others.stream().mapToInt(Entry::id).max().ifPresent(this::reserveInPrimary);
-        for (List<Entry> part : Lists.partition(others, REMOVALS_PER_PAGE)) {
+        for (List<Entry> part : Lists.partition(
+                others.stream().filter(entry -> !entry.isDeleted()).toList(), REMOVALS_PER_PAGE)) {
             ObjectNode page = JsonNodeFactory.instance.objectNode();
             part.forEach(entry -> page.withArrayProperty(entry.removalList()).add(entry.removal()));
             target.add(page, QUERY);

@@ -65,8 +65,7 @@ record ImportRoute(Parsers parsers) {
 
     private Page read(Call call, List<String> warnings) {
         JsonFields body = call.body(ErrorCode.INVALID_SCHEMA);
-        // The primary can have kept a schema that its standby has deleted, with references that have moved since.
-        boolean force = call.target().flag("force") || call.target().flag(RegistryRequest.AS_STANDBY);
+        boolean force = call.target().flag("force");
         Optional<Mirror> mirror = Optional.of(call.target())
                 .filter(target -> target.flag(RegistryRequest.AS_STANDBY))
                 .map(_ -> new Mirror(scopes(body, "removedConfigs"), scopes(body, "removedModes")));
@@ -75,7 +74,7 @@ record ImportRoute(Parsers parsers) {
         for (JsonFields fields : entries(body, "versions")) {
             ImportedVersion version = version(call, trial.state(), fields, warnings);
             var _ = makeRoom(trial, version, mirror);
-            var _ = version.apply(trial, force);
+            var _ = version.apply(trial, force || mayHaveMoved(version, mirror));
             versions.add(version);
         }
         Map<String, SubjectConfig> configs = new LinkedHashMap<>();
@@ -97,6 +96,12 @@ record ImportRoute(Parsers parsers) {
 
     private static List<String> scopes(JsonFields body, String name) {
         return entries(body, name).stream().map(ImportRoute::scope).toList();
+    }
+
+    /** Either cluster of a pair can have moved the references of a schema, which changes its fingerprint. */
+    private static boolean mayHaveMoved(ImportedVersion version, Optional<Mirror> mirror) {
+        SchemaContent content = version.content();
+        return mirror.isPresent() && content != null && !content.references().isEmpty();
     }
 
     private static Optional<String> makeRoom(Changes changes, ImportedVersion version, Optional<Mirror> mirror) {
@@ -168,7 +173,7 @@ record ImportRoute(Parsers parsers) {
         for (ImportedVersion version : page.versions()) {
             makeRoom(changes, version, page.mirror()).ifPresent(warnings::add);
             RegistryState before = changes.state();
-            SubjectVersion here = version.apply(changes, page.force());
+            SubjectVersion here = version.apply(changes, page.force() || mayHaveMoved(version, page.mirror()));
             imported += before.subject(here.subject()).versions().containsKey(here.version()) ? 0 : 1;
             if (here.deleted() && !version.version().deleted()) {
                 warnings.add("The registry keeps " + here.label() + " soft-deleted.");

@@ -67,7 +67,7 @@ final class TopicSteps {
         this.clusters = clusters;
         this.changes = changes;
         this.schemas = Suppliers.memoize(() -> new SchemaMirror(
-                new ClusterRegistry(clusters.other()), new ClusterRegistry(clusters.own()), clusters.warnings));
+                new ClusterRegistry(clusters.other()), new ClusterRegistry(clusters.own()), clusters.warnings::add));
     }
 
     List<TopicDefinition> read(List<String> names) {

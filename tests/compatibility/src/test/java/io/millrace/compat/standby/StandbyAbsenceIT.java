@@ -257,6 +257,31 @@ class StandbyAbsenceIT {
     }
 
     @Test
+    void createRefusesAClusterWithAnotherSchemaUnderTheSameId(@TempDir Path files) throws IOException {
+        try (var east = Region.single("absence-east");
+                var west = Region.single("absence-west")) {
+            east.millrace(
+                            "schema",
+                            "register",
+                            "charge",
+                            Files.writeString(files.resolve("a.avsc"), "\"string\"")
+                                    .toString())
+                    .assertSucceeded();
+            west.millrace(
+                            "schema",
+                            "register",
+                            "refund",
+                            Files.writeString(files.resolve("b.avsc"), "\"long\"")
+                                    .toString())
+                    .assertSucceeded();
+
+            assertThat(refusalToFollow(west, east))
+                    .contains("the id belongs to another schema", "empty data directories");
+            assertThat(west.status().path("state").asText()).isEqualTo("none");
+        }
+    }
+
+    @Test
     void statusNamesAGapAndARewindEndsTheAccessThatOnlyTheFormerPrimaryGave() {
         try (var east = Region.single("absence-east");
                 var west = Region.single("absence-west")) {

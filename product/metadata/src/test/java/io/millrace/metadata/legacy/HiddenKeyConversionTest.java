@@ -13,6 +13,7 @@ import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.RandomCommands;
 import io.millrace.metadata.RandomState;
+import io.millrace.metadata.StateParts;
 import io.millrace.metadata.TestSeed;
 import io.millrace.metadata.codec.CommandCodec;
 import io.millrace.metadata.codec.ImageCodec;
@@ -76,6 +77,9 @@ class HiddenKeyConversionTest {
             image = apply(image, command);
             assertThat(stored(image)).as("-Dseed=%d", seed).isEqualTo(image);
             used.addAll(image.state().parts());
+        }
+        if (level == FeatureLevel.TYPED_STATE) {
+            used.remove(StateParts.INCOMPLETE_COPIES); // at this level, the deletion of a copy sets it
         }
         assertThat(used).as("-Dseed=%d", seed).containsExactlyInAnyOrderElementsOf(OLD_PARTS);
     }

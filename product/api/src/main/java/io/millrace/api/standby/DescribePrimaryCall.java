@@ -47,7 +47,12 @@ public final class DescribePrimaryCall {
          * @param other described with its progress, and before this one, because a standby raises both counts all the time
          */
         public boolean isOlderThanCopyIn(Primary other) {
-            return other.progress().filter(copied -> copied.count() > count).isPresent();
+            return other.copiedCountAbove(count).isPresent();
+        }
+
+        /** Returns the count that this cluster remembers from its time as the standby, if the other cluster now has a lower one. */
+        public Optional<Long> copiedCountAbove(long otherCount) {
+            return progress.map(CopyProgress::count).filter(copied -> copied > otherCount);
         }
     }
 

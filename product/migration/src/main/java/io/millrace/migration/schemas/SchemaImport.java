@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.formats.registry.ImportPages;
 import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryTransport;
@@ -92,13 +93,12 @@ public final class SchemaImport {
     /** @throws MigrationException if the target has conflicting schemas. Changes nothing */
     public void check(List<SavedPage> pages) {
         for (SavedPage page : pages) {
-            check(read(page), "?dryRun=true");
+            check(read(page));
         }
     }
 
-    /** @param query that of a dry run */
-    void check(String page, String query) {
-        send(query, independentPart(parse(page)));
+    void check(String page) {
+        send(true, independentPart(parse(page)));
     }
 
     /** Leaves out the versions that need an earlier page, which a dry run has not imported. */
@@ -137,10 +137,8 @@ public final class SchemaImport {
     }
 
     /** Keeps the first ids free, which a source without schemas may assign before it is read again. */
-    void skipFirstIds(String query) {
-        ObjectNode page = JSON.createObjectNode().put("highestId", skippedIds());
-        page.putArray("versions");
-        send(query, page);
+    void skipFirstIds() {
+        send(false, ImportPages.reserving(skippedIds()));
     }
 
     void add(String page) {
@@ -148,14 +146,14 @@ public final class SchemaImport {
     }
 
     void add(ObjectNode page) {
-        add(page, purpose == Purpose.RESTORE_TOPICS ? "?keepExisting=true" : "");
+        added += write(page).path("imported").asLong();
         for (JsonNode entry : page.path("versions")) {
             versions.put(Version.of(entry), entry.path("deleted").asBoolean());
         }
     }
 
-    /** @param query of the request, with its question mark */
-    void add(ObjectNode page, String query) {
+    /** Imports a page without remembering its versions, and returns the response. */
+    JsonNode write(ObjectNode page) {
         int highestId = Math.max(
                 page.path("highestId").asInt(),
                 page.path("versions")
@@ -168,9 +166,9 @@ public final class SchemaImport {
                     "highestId",
                     highestId + skippedIds()); // in the same write, so that an interruption cannot separate them
         }
-        JsonNode result = send(query, page);
+        JsonNode result = send(false, page);
         result.path("warnings").forEach(warning -> warnings.accept(warning.asText()));
-        added += result.path("imported").asLong();
+        return result;
     }
 
     /** Returns empty for a version that was not imported yet. */
@@ -191,7 +189,13 @@ public final class SchemaImport {
         }
     }
 
-    private JsonNode send(String query, ObjectNode page) {
+    private JsonNode send(boolean isDryRun, ObjectNode page) {
+        String query = "?dryRun=" + isDryRun
+                + switch (purpose) {
+                    case RESTORE_TOPICS -> "&keepExisting=true";
+                    case STANDBY -> '&' + RegistryRequest.AS_STANDBY + "=true";
+                    case RESTORE_CLUSTER, MIGRATE -> "";
+                };
         try {
             return target.send(new RegistryRequest("POST", "/millrace/import" + query, page.toString()));
         } catch (IOException e) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Lists;
+import io.millrace.formats.registry.ImportPages;
 import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.RegistryExport;
 import io.millrace.formats.registry.RegistryRequest;
@@ -22,7 +23,6 @@ import java.util.function.Consumer;
  * the standby can still have records with its id. Used by one thread.
  */
 public final class SchemaMirror {
-    private static final String QUERY = '?' + RegistryRequest.AS_STANDBY + "=true";
     private static final int REMOVALS_PER_PAGE = 2_000;
 
     private final RegistryClient source;
@@ -64,7 +64,7 @@ public final class SchemaMirror {
     public void check() {
         if (read(own, "standby", RegistryExport.EMPTY_REVISION, _ -> List.of()).isPresent()) {
             var _ = read(source, "primary", RegistryExport.EMPTY_REVISION, page -> {
-                target.check(page, QUERY + "&dryRun=true");
+                target.check(page);
                 return List.of();
             });
         }
@@ -73,7 +73,7 @@ public final class SchemaMirror {
     /** Returns whether there was a change to copy. */
     public boolean copyChanges() {
         if (!hasSkippedIds) {
-            target.skipFirstIds(QUERY);
+            target.skipFirstIds();
             hasSkippedIds = true;
         }
         Optional<RegistryExport<List<Entry>>> export = read(source, "primary", copiedRevision, this::copy);
@@ -88,7 +88,7 @@ public final class SchemaMirror {
 
     private List<Entry> copy(String text) {
         ObjectNode page = target.parse(text);
-        target.add(page, QUERY);
+        var _ = target.write(page);
         return entries(page);
     }
 
@@ -121,7 +121,7 @@ public final class SchemaMirror {
                 others.stream().filter(entry -> !entry.isDeleted()).toList(), REMOVALS_PER_PAGE)) {
             ObjectNode page = JsonNodeFactory.instance.objectNode();
             part.forEach(entry -> page.withArrayProperty(entry.removalList()).add(entry.removal()));
-            target.add(page, QUERY);
+            var _ = target.write(page);
         }
     }
 
@@ -130,12 +130,7 @@ public final class SchemaMirror {
         try {
             if (id > source.highestId()) {
                 var _ = source.send(new RegistryRequest(
-                        "POST",
-                        "/millrace/import",
-                        JsonNodeFactory.instance
-                                .objectNode()
-                                .put("highestId", id)
-                                .toString()));
+                        "POST", "/millrace/import", ImportPages.reserving(id).toString()));
             }
         } catch (IOException e) {
             throw RegistryUnavailableException.orRefusal(

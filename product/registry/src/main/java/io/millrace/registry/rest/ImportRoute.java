@@ -179,12 +179,20 @@ record ImportRoute(Parsers parsers) {
                 warnings.add("The registry keeps " + here.label() + " soft-deleted.");
             }
         }
-        page.mirror().ifPresent(mirror -> {
-            page.configs().forEach((subject, config) -> Mirroring.setConfig(changes, subject, config));
-            page.modes().forEach((subject, mode) -> Mirroring.setMode(changes, subject, mode));
-            mirror.removedConfigs().forEach(subject -> Mirroring.setConfig(changes, subject, null));
-            mirror.removedModes().forEach(subject -> Mirroring.setMode(changes, subject, null));
-        });
+        page.mirror()
+                .ifPresentOrElse(
+                        mirror -> replaceSettings(changes, page, mirror), () -> addSettings(changes, page, warnings));
+        return new Outcome(imported, page.versions().size() - imported, warnings);
+    }
+
+    private static void replaceSettings(Changes changes, Page page, Mirror mirror) {
+        page.configs().forEach((subject, config) -> Mirroring.setConfig(changes, subject, config));
+        page.modes().forEach((subject, mode) -> Mirroring.setMode(changes, subject, mode));
+        mirror.removedConfigs().forEach(subject -> Mirroring.setConfig(changes, subject, null));
+        mirror.removedModes().forEach(subject -> Mirroring.setMode(changes, subject, null));
+    }
+
+    private static void addSettings(Changes changes, Page page, List<String> warnings) {
         page.configs().forEach((subject, config) -> {
             SubjectConfig here = SettingChanges.importConfig(changes, subject, config);
             if (!here.equals(config)) {
@@ -197,7 +205,6 @@ record ImportRoute(Parsers parsers) {
                 warnings.add(kept("mode", subject, here, mode));
             }
         });
-        return new Outcome(imported, page.versions().size() - imported, warnings);
     }
 
     private static String kept(String what, String subject, Object here, Object offered) {

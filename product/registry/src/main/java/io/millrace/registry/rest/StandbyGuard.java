@@ -29,14 +29,11 @@ public record StandbyGuard(Supplier<Optional<String>> newIds, Supplier<Optional<
         boolean isAllowed = caller.equals(RegistryCaller.BROKER)
                 || (target.path().equals(List.of("millrace", "import")) && target.flag(RegistryRequest.AS_STANDBY))
                 || (method.equals("DELETE") && target.path().getFirst().equals("subjects") && target.flag("permanent"));
-        return changes.get()
-                .filter(_ -> !isAllowed)
-                .<RegistryStore>map(reason -> new Refusing(store, reason))
-                .orElse(store);
+        return isAllowed ? store : new Guarded(store, changes);
     }
 
-    /** Lets a write succeed only if it changes nothing. */
-    private record Refusing(RegistryStore store, String reason) implements RegistryStore {
+    /** Lets a write in a standby succeed only if it changes nothing. */
+    private record Guarded(RegistryStore store, Supplier<Optional<String>> refusal) implements RegistryStore {
         @Override
         public CompletableFuture<RegistryState> read() {
             return store.read();
@@ -44,10 +41,11 @@ public record StandbyGuard(Supplier<Optional<String>> newIds, Supplier<Optional<
 
         @Override
         public <T> CompletableFuture<Written<T>> write(Function<Changes, T> write) {
+            Optional<String> reason = refusal.get();
             return store.write(changes -> {
                 T result = write.apply(changes);
-                if (!changes.isEmpty()) {
-                    throw new RegistryException(ErrorCode.NOT_PERMITTED, reason);
+                if (reason.isPresent() && !changes.isEmpty()) {
+                    throw new RegistryException(ErrorCode.NOT_PERMITTED, reason.get());
                 }
                 return result;
             });

@@ -7,7 +7,6 @@ import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.standby.CopyMark;
-import io.millrace.metadata.standby.CopyProgress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -133,9 +132,7 @@ record TopicAdoption(
 
     /** Returns the count that the primary remembers from its time as the standby, if this cluster has since started from older disks. */
     static Optional<Long> lostCount(Situation at, Primary primary) {
-        return primary.progress()
-                .map(CopyProgress::count)
-                .filter(count -> count > Descriptions.count(at.image(), primary.clusterId()));
+        return primary.copiedCountAbove(Descriptions.count(at.image(), primary.clusterId()));
     }
 
     /** Whether a topic of this cluster is no copy, but would keep some of its records if it became one. */

@@ -20,8 +20,19 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.awaitility.Awaitility;
 
 /** One of the two clusters, with the commands of its operator. */
@@ -140,6 +151,39 @@ record Region(StartedCluster cluster, Optional<Path> login) implements AutoClose
         awaitCut();
         primary.cluster.broker(2).kill();
         awaitStatus("the offsets of groups wait for a partition");
+    }
+
+    /** Creates a user who may read the topic {@code orders}. */
+    void grant(String user) {
+        try (Admin admin = clients().admin()) {
+            JavaClients.done(admin.createAcls(List.of(new AclBinding(
+                            new ResourcePattern(ResourceType.TOPIC, "orders", PatternType.LITERAL),
+                            new AccessControlEntry("User:" + user, "*", AclOperation.READ, AclPermissionType.ALLOW))))
+                    .all());
+            JavaClients.done(admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
+                            user, new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4_096), "word")))
+                    .all());
+        }
+    }
+
+    /** Waits until exactly these users have a password and an ACL. */
+    void awaitUsers(String... users) {
+        try (Admin admin = clients().admin()) {
+            Awaitility.await().atMost(LIMIT).untilAsserted(() -> {
+                assertThat(JavaClients.done(admin.describeUserScramCredentials().users()))
+                        .containsExactlyInAnyOrder(users);
+                assertThat(JavaClients.done(
+                                admin.describeAcls(AclBindingFilter.ANY).values()))
+                        .extracting(acl -> acl.entry().principal().replace("User:", ""))
+                        .containsExactlyInAnyOrder(users);
+            });
+        }
+    }
+
+    String refusalToFollow(Region other) {
+        return millrace("standby", "create", "--from", other.cluster().bootstrap(), "--rewind")
+                .assertFailed()
+                .err();
     }
 
     void kill() {

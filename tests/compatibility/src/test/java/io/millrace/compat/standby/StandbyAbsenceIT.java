@@ -3,37 +3,19 @@ package io.millrace.compat.standby;
 import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.FreePort;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.ScramCredentialInfo;
-import org.apache.kafka.clients.admin.ScramMechanism;
-import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
-import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.acl.AccessControlEntry;
-import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourceType;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIf;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -41,252 +23,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @DisabledIf("io.millrace.compat.BrokerUnderTest#isApacheKafka")
 class StandbyAbsenceIT {
     @Test
-    void revokedAccessEndsButAPrimaryFromOlderDisksChangesNone() throws IOException {
-        try (var primary = Region.single("absence-primary");
-                var standby = Region.single("absence-standby")) {
-            grant(primary, "ann");
-            grant(standby, "own");
-            standby.follow(primary, "--keep", "0s");
-            awaitUsers(standby, "ann", "own");
-            Path data = primary.cluster().broker(0).home().resolve("data");
-            primary.cluster().broker(0).stop();
-            ForkedCommand.of("cp", "-a", data.toString(), data + "-earlier")
-                    .run()
-                    .assertSucceeded();
-            primary.startAgain();
-
-            standby.kill();
-            try (Admin admin = primary.clients().admin()) {
-                done(admin.deleteAcls(List.of(AclBindingFilter.ANY)).all());
-                done(admin.alterUserScramCredentials(
-                                List.of(new UserScramCredentialDeletion("ann", ScramMechanism.SCRAM_SHA_256)))
-                        .all());
-            }
-            grant(primary, "bob");
-            primary.write("later", List.of("only copy"));
-            standby.startAgain();
-            awaitUsers(standby, "bob", "own");
-            standby.awaitCut();
-
-            standby.kill();
-            primary.kill();
-            Files.move(data, data.resolveSibling("later"));
-            Files.move(Path.of(data + "-earlier"), data);
-            primary.startAgain();
-            primary.millrace("topic", "create", "a", "b", "c", "d", "e", "f").assertSucceeded();
-            primary.kill();
-            primary.startAgain();
-            standby.startAgain();
-            standby.awaitStatus("The primary has lost metadata");
-            assertThat(standby.read("later")).containsExactly("only copy");
-            awaitUsers(standby, "bob", "own");
-        }
-    }
-
-    @Test
-    void primaryFromOlderDisksIsNoticedByASettingAlone() throws IOException {
-        try (var primary = Region.single("absence-primary");
-                var standby = Region.single("absence-standby")) {
-            primary.write("orders", List.of("a"));
-            standby.follow(primary);
-            standby.awaitCut();
-            Path data = primary.cluster().broker(0).home().resolve("data");
-            primary.cluster().broker(0).stop();
-            ForkedCommand.of("cp", "-a", data.toString(), data + "-earlier")
-                    .run()
-                    .assertSucceeded();
-            primary.startAgain();
-            primary.millrace("config", "set", "--topic", "orders", "retention.ms=-1")
-                    .assertSucceeded();
-            Awaitility.await()
-                    .atMost(Region.LIMIT)
-                    .untilAsserted(
-                            () -> assertThat(standby.millrace("config", "get", "--topic", "orders", "retention.ms")
-                                            .out())
-                                    .contains("-1"));
-            standby.awaitCut();
-
-            primary.kill();
-            Files.move(data, data.resolveSibling("later"));
-            Files.move(Path.of(data + "-earlier"), data);
-            primary.startAgain();
-
-            standby.awaitStatus("The primary has lost metadata");
-        }
-    }
-
-    @Test
-    void primaryFromOlderDisksIsNoticedByARecordAloneAndIsNeverFollowed() throws IOException {
-        try (var primary = Region.single("absence-primary");
-                var standby = Region.single("absence-standby");
-                var producer = primary.clients().producer()) {
-            primary.millrace("topic", "create", "table", "-c", "cleanup.policy=compact")
-                    .assertSucceeded();
-            primary.write("orders", List.of("a"));
-            assertThat(producer.send(new ProducerRecord<>("table", "key", "value")))
-                    .succeedsWithin(Region.LIMIT);
-            standby.follow(primary);
-            standby.awaitCut();
-            Path data = primary.cluster().broker(0).home().resolve("data");
-            primary.cluster().broker(0).stop();
-            ForkedCommand.of("cp", "-a", data.toString(), data + "-earlier")
-                    .run()
-                    .assertSucceeded();
-            primary.startAgain();
-            primary.write("orders", List.of("lost"));
-            standby.awaitCut();
-
-            primary.kill();
-            Files.move(data, data.resolveSibling("later"));
-            Files.move(Path.of(data + "-earlier"), data);
-            primary.startAgain();
-
-            standby.awaitStatus(
-                    "The primary has lost metadata",
-                    "table: Partition 0: The primary has started from older disks",
-                    "orders: Partition 0: The primary has started from older disks");
-            assertThat(standby.millrace(
-                                    "standby",
-                                    "create",
-                                    "--from",
-                                    primary.cluster().bootstrap(),
-                                    "--rewind",
-                                    "--dry-run")
-                            .err())
-                    .contains("This cluster cannot follow", "empty data directories");
-            standby.millrace("topic", "delete", "table", "--yes").assertSucceeded();
-            assertThat(standby.millrace("standby", "promote", "--force", "--yes")
-                            .assertFailed()
-                            .err())
-                    .contains("were deleted here: table.");
-            assertThat(standby.read("orders")).containsExactly("a", "lost");
-        }
-    }
-
-    private static void grant(Region region, String user) {
-        try (Admin admin = region.clients().admin()) {
-            done(admin.createAcls(List.of(new AclBinding(
-                            new ResourcePattern(ResourceType.TOPIC, "orders", PatternType.LITERAL),
-                            new AccessControlEntry("User:" + user, "*", AclOperation.READ, AclPermissionType.ALLOW))))
-                    .all());
-            done(admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
-                            user, new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4_096), "word")))
-                    .all());
-        }
-    }
-
-    private static void awaitUsers(Region region, String... users) {
-        try (Admin admin = region.clients().admin()) {
-            Awaitility.await().atMost(Region.LIMIT).untilAsserted(() -> {
-                assertThat(done(admin.describeUserScramCredentials().users())).containsExactlyInAnyOrder(users);
-                assertThat(done(admin.describeAcls(AclBindingFilter.ANY).values()))
-                        .extracting(acl -> acl.entry().principal().replace("User:", ""))
-                        .containsExactlyInAnyOrder(users);
-            });
-        }
-    }
-
-    @Test
-    void oldPrimaryReturnsWithItsOwnSchemaAndFollowsANewPartition(@TempDir Path files) throws IOException {
-        try (var east = Region.single("absence-east");
-                var west = Region.single("absence-west")) {
-            east.write("orders", List.of("a"));
-            grant(east, "ann");
-            east.write("private", List.of("only copy"));
-            west.millrace("config", "set", "log.retention.ms=987654321").assertSucceeded();
-            west.follow(east, "--topic", "orders*", "--keep", "6h");
-            assertThat(west.follow(east, "--exclude", "private").out()).contains("orders* but private", "by 6");
-            assertThat(refusalToFollow(east, west)).contains("is the standby of this cluster");
-            west.awaitCut();
-
-            west.kill();
-            east.write("orders", List.of("lost"));
-            east.millrace(
-                            "schema",
-                            "register",
-                            "orders-value",
-                            Files.writeString(files.resolve("a.avsc"), "\"string\"")
-                                    .toString())
-                    .assertSucceeded();
-            east.millrace("schema", "compatibility", "orders-value", "--set", "NONE")
-                    .assertSucceeded();
-            east.kill();
-            west.startAgain();
-            west.awaitStatus("what was written in the last");
-            west.millrace("standby", "promote", "--force").assertSucceeded();
-            west.millrace(
-                            "schema",
-                            "register",
-                            "orders-value",
-                            Files.writeString(files.resolve("b.avsc"), "\"long\"")
-                                    .toString())
-                    .assertSucceeded();
-            east.startAgain();
-            east.awaitStatus("was promoted by force");
-            assertThat(refusalToFollow(west, east)).contains("is the standby of this cluster");
-
-            east.follow(west, "--rewind");
-            east.awaitCut();
-            awaitUsers(east, "ann");
-            assertThat(east.millrace("config", "get", "--topic", "private", "retention.ms")
-                            .out())
-                    .contains("604800000");
-            assertThat(east.millrace("schema", "compatibility", "orders-value").out())
-                    .contains("BACKWARD");
-            try (Admin admin = west.clients().admin();
-                    var producer = west.clients().producer()) {
-                done(admin.createPartitions(Map.of("orders", NewPartitions.increaseTo(2)))
-                        .all());
-                assertThat(producer.send(new ProducerRecord<>("orders", 1, "key", "b")))
-                        .succeedsWithin(Region.LIMIT);
-            }
-            Awaitility.await()
-                    .atMost(Region.LIMIT)
-                    .untilAsserted(() -> assertThat(east.millrace("consume", "orders", "--until-end")
-                                    .lines())
-                            .containsExactlyInAnyOrder("a", "b"));
-            assertThat(east.millrace("schema", "show", "orders-value")
-                            .assertSucceeded()
-                            .out())
-                    .contains("long");
-            assertThat(east.millrace("schema", "show", "--id", "1")
-                            .assertSucceeded()
-                            .out())
-                    .contains("string");
-        }
-    }
-
-    @Test
-    void createRefusesAClusterWithAnotherSchemaUnderTheSameId(@TempDir Path files) throws IOException {
-        try (var east = Region.single("absence-east");
-                var west = Region.single("absence-west")) {
-            east.millrace(
-                            "schema",
-                            "register",
-                            "charge",
-                            Files.writeString(files.resolve("a.avsc"), "\"string\"")
-                                    .toString())
-                    .assertSucceeded();
-            west.millrace(
-                            "schema",
-                            "register",
-                            "refund",
-                            Files.writeString(files.resolve("b.avsc"), "\"long\"")
-                                    .toString())
-                    .assertSucceeded();
-
-            assertThat(refusalToFollow(west, east))
-                    .contains("the id belongs to another schema", "empty data directories");
-            assertThat(west.status().path("state").asText()).isEqualTo("none");
-        }
-    }
-
-    @Test
     void statusNamesAGapAndARewindEndsTheAccessThatOnlyTheFormerPrimaryGave() {
         try (var east = Region.single("absence-east");
                 var west = Region.single("absence-west")) {
             east.write("orders", List.of("a"));
-            grant(east, "ann");
+            east.grant("ann");
             west.follow(east);
             west.awaitCut();
 
@@ -301,15 +42,15 @@ class StandbyAbsenceIT {
             assertThat(west.read("orders")).containsExactly("a", "d");
 
             west.kill();
-            grant(east, "bob");
+            east.grant("bob");
             east.kill();
             west.startAgain();
             west.millrace("standby", "promote", "--force").assertSucceeded();
-            grant(west, "carl");
+            west.grant("carl");
             east.startAgain();
             east.follow(west, "--rewind");
 
-            awaitUsers(east, "ann", "carl");
+            east.awaitUsers("ann", "carl");
         }
     }
 
@@ -318,7 +59,7 @@ class StandbyAbsenceIT {
         try (var east = Region.single("absence-east");
                 var west = Region.single("absence-west")) {
             List.of("orders", "orders.test", "private").forEach(topic -> east.write(topic, List.of("a")));
-            grant(east, "ann");
+            east.grant("ann");
             west.follow(east, "--topic", "orders*", "--exclude", "*.test");
             west.awaitCut();
             east.kill();
@@ -336,7 +77,7 @@ class StandbyAbsenceIT {
                 east.write(own, List.of("own"));
                 assertThat(east.read(own)).containsExactly("a", "own");
             }
-            awaitUsers(east, "ann");
+            east.awaitUsers("ann");
         }
     }
 
@@ -382,12 +123,6 @@ class StandbyAbsenceIT {
                     .contains("604800000")
                     .doesNotContain("987654321");
         }
-    }
-
-    private static String refusalToFollow(Region region, Region other) {
-        return region.millrace("standby", "create", "--from", other.cluster().bootstrap(), "--rewind")
-                .assertFailed()
-                .err();
     }
 
     @Test

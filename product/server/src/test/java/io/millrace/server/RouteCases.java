@@ -178,6 +178,7 @@ final class RouteCases {
                 850_000,
                 value -> "{\"schema\":" + new TextNode("{\"type\":\"int\",\"other\":" + value + '}') + '}'));
         registry("POST /millrace/import", 8 * MB, in("{'versions':%s}"));
+        registry("POST /millrace/lost", 8 * MB, in("{'versions':%s}"));
         for (String path : words("/config /config/* /mode /mode/*")) {
             registry("PUT " + path, 8 * MB, UNKNOWN_FIELD);
             registry("GET " + path, 0, UNKNOWN_FIELD);

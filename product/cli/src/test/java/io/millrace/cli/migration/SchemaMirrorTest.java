@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryResponse;
+import io.millrace.migration.MigrationException;
 import io.millrace.migration.schemas.SchemaMirror;
 import io.millrace.registry.rest.MemoryRegistry;
 import java.io.IOException;
@@ -103,15 +104,19 @@ class SchemaMirrorTest {
 
     /** Returns the text of a schema in the standby, and the texts to which its references lead. */
     private String meaning(int id) {
-        JsonNode schema = get(standby, "/schemas/ids/" + id);
+        return meaning(standby, id);
+    }
+
+    private static String meaning(MemoryRegistry registry, int id) {
+        JsonNode schema = get(registry, "/schemas/ids/" + id);
         return schema.path("schema").asText()
                 + schema.path("references")
                         .valueStream()
                         .map(reference -> get(
-                                standby,
+                                registry,
                                 "/subjects/" + reference.path("subject").asText() + "/versions/"
                                         + reference.path("version") + "?deleted=true"))
-                        .map(version -> meaning(version.path("id").asInt()))
+                        .map(version -> meaning(registry, version.path("id").asInt()))
                         .toList();
     }
 
@@ -175,6 +180,10 @@ class SchemaMirrorTest {
             for (var each : copied.entrySet()) {
                 assertThat(meaning(each.getKey())).isEqualTo(each.getValue());
             }
+            for (JsonNode version : get(primary, "/schemas?deleted=true")) {
+                int id = version.path("id").asInt();
+                assertThat(meaning(primary, id)).isEqualTo(meaning(id));
+            }
         }
         try (var restored = new MemoryRegistry()) {
             RegistryResponse response = send(
@@ -209,8 +218,9 @@ class SchemaMirrorTest {
         assertThat(meaning(2)).isEqualTo(before);
     }
 
-    @Test
-    void standbyFollowsAPrimaryThatRestoresDeletedSchemas() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void standbyFollowsAPrimaryThatRestoresDeletedSchemas(boolean isDeletedInStandby) {
         assertThat(register("a", 1, "").status()).isEqualTo(200);
         assertThat(register("b", 1, "a").status()).isEqualTo(200);
         SchemaMirror mirror = mirror();
@@ -221,6 +231,10 @@ class SchemaMirrorTest {
         assertThat(register("a", 2, "").status()).isEqualTo(200);
         assertThat(mirror.copyChanges()).isTrue();
         purge("/subjects/a");
+        if (isDeletedInStandby) {
+            assertThat(send(standby, "DELETE", "/subjects/b?permanent=true", "").status())
+                    .isEqualTo(200);
+        }
         assertThat(send(primary, "POST", "/millrace/import", backup).status()).isEqualTo(200);
 
         assertThat(mirror.copyChanges()).isTrue();
@@ -256,11 +270,89 @@ class SchemaMirrorTest {
         assertThatThrownBy(mirror()::check).hasMessageContaining("another schema here");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void conflictInARunningLinkIsNamedAlsoForASchemaWithReferences(boolean isDeletedInStandby) {
+        assertThat(register("a", 1, "").status()).isEqualTo(200);
+        assertThat(register("b", 1, "").status()).isEqualTo(200);
+        SchemaMirror mirror = mirror();
+        assertThat(mirror.copyChanges()).isTrue();
+        purge("/subjects/b");
+        assertThat(mirror.copyChanges()).isTrue();
+        if (isDeletedInStandby) {
+            assertThat(send(standby, "DELETE", "/subjects/b?permanent=true", "").status())
+                    .isEqualTo(200);
+        }
+        String page = """
+                {"versions": [{"subject": "c", "version": 1, "id": 2, "schema": "[\\"null\\", \\"a\\"]",
+                               "references": [{"name": "a", "subject": "a", "version": 1}]}]}\
+                """;
+        assertThat(send(primary, "POST", "/millrace/import?force=true", page).status())
+                .isEqualTo(200);
+
+        assertThatThrownBy(mirror::copyChanges)
+                .isInstanceOfSatisfying(
+                        MigrationException.class,
+                        failure -> assertThat(SchemaMirror.isConflict(failure)).isTrue());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void newPrimaryGetsTheSchemasThatAFailoverHasLost(int fieldAfterFailover) {
+        assertThat(register("c", 1, "").status()).isEqualTo(200);
+        assertThat(mirror().copyChanges()).isTrue();
+        assertThat(register("a", 1, "").status()).isEqualTo(200);
+        assertThat(register("b", 1, "a").status()).isEqualTo(200);
+        String lost = meaning(primary, 3);
+        exchangeRoles();
+        assertThat(register("a", fieldAfterFailover, "").status()).isEqualTo(200);
+        Map<String, String> before = view(primary);
+        SchemaMirror mirror = mirror();
+
+        assertThat(mirror.copyChanges()).isTrue();
+        assertThat(mirror.copyChanges()).isTrue();
+
+        assertThat(mirror.copyChanges()).isFalse();
+        assertThat(meaning(primary, 3)).isEqualTo(lost).isEqualTo(meaning(3));
+        assertThat(view(primary)).isEqualTo(before).isEqualTo(view(standby));
+        assertThat(get(primary, "/subjects")).hasSize(2);
+        assertThat(register("a", fieldAfterFailover, "").body()).contains("\"id\":100002");
+    }
+
     @Test
-    void primarySkipsTheIdOfAVersionThatTheStandbyHasSoftDeleted() {
+    void primaryDoesNotGetBackWhatItHasDeletedPermanently() {
+        assertThat(register("a", 1, "").status()).isEqualTo(200);
+        assertThat(mirror().copyChanges()).isTrue();
+        assertThat(register("b", 1, "a").status()).isEqualTo(200);
+        exchangeRoles();
+        purge("/subjects/a");
+
+        assertThat(mirror().copyChanges()).isTrue();
+
+        assertThat(get(primary, "/schemas?deleted=true")).isEmpty();
+        assertThat(warnings).singleElement().asString().contains("the id 2", "deleted permanently");
+    }
+
+    @Test
+    void emptyPrimarySkipsTheIdsOfTheStandby() {
+        assertThat(register("b", 1, "").status()).isEqualTo(200);
+        exchangeRoles();
+
+        assertThat(mirror().copyChanges()).isTrue();
+
+        assertThat(get(standby, "/subjects")).isEmpty();
+        assertThat(register("a", 1, "").body()).contains("\"id\":2,");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void primarySkipsTheIdOfAVersionThatTheStandbyHasDeleted(boolean isPermanent) {
         assertThat(register("a", 1, "").status()).isEqualTo(200);
         assertThat(register("b", 1, "").status()).isEqualTo(200);
         assertThat(send(primary, "DELETE", "/subjects/b", "").status()).isEqualTo(200);
+        if (isPermanent) {
+            purge("/subjects/b");
+        }
         exchangeRoles();
         assertThat(register("a", 1, "").status()).isEqualTo(200);
 

@@ -8,6 +8,7 @@ public final class RegistryErrorException extends IOException {
     public static final int VERSION_NOT_FOUND = 40402;
     public static final int SCHEMA_NOT_FOUND = 40403;
     public static final int INCOMPATIBLE_SCHEMA = 409;
+    public static final int IMPORT_CONFLICT = 40903;
     public static final int INVALID_SCHEMA = 42201;
 
     /** The status if a cluster has no registry: it runs Apache Kafka. */

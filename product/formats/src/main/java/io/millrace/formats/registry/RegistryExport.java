@@ -47,7 +47,8 @@ public record RegistryExport<T>(long revision, int versions, List<T> pages) {
 
     private static <T> Optional<RegistryExport<T>> readOnce(
             RegistryClient registry, long knownRevision, PageSink<T> sink) throws IOException {
-        JsonNode page = registry.send(RegistryRequest.get("/millrace/export"));
+        JsonNode page = registry.send(RegistryRequest.get(
+                "/millrace/export" + (knownRevision > EMPTY_REVISION ? "?known=" + knownRevision : "")));
         long revision =
                 RegistryJson.field(page, "revision", JsonNode::isIntegralNumber).longValue();
         if (revision == knownRevision) {

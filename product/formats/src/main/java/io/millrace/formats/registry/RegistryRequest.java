@@ -10,6 +10,12 @@ public record RegistryRequest(String method, String target, String body) {
     /** The parameter of an import with which a standby copies its primary's registry. The page then replaces what differs. */
     public static final String AS_STANDBY = "asStandby";
 
+    /** The field of the response to a standby's import with the highest id that a schema has or had there. */
+    public static final String HIGHEST_USED_ID = "highestUsedId";
+
+    /** The path at which a primary takes the versions that only its standby has. */
+    public static final String LOST_VERSIONS = "/millrace/lost";
+
     public static RegistryRequest get(String target) {
         return new RegistryRequest("GET", target, "");
     }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Lists;
 import io.millrace.formats.registry.ImportPages;
 import io.millrace.formats.registry.RegistryClient;
+import io.millrace.formats.registry.RegistryErrorException;
 import io.millrace.formats.registry.RegistryExport;
 import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryTransport;
@@ -20,17 +21,27 @@ import java.util.function.Consumer;
 
 /**
  * Gives the registry of a standby the versions, compatibility levels and modes of its primary. A version that the primary lacks is only soft-deleted, because
- * the standby can still have records with its id. Used by one thread.
+ * the standby can still have records with its id. The primary in turn learns the ids that only the standby has used. Used by one thread.
  */
 public final class SchemaMirror {
     private static final int REMOVALS_PER_PAGE = 2_000;
+
+    /** Even an empty primary is copied once, because the standby may have schemas of its own. */
+    private static final long NO_REVISION = -1;
 
     private final RegistryClient source;
     private final SchemaImport target;
     private final RegistryClient own;
 
-    private long copiedRevision = RegistryExport.EMPTY_REVISION;
+    private final Consumer<String> warnings;
+
+    /** The ids that the primary has, has had, or was offered. */
+    private final Set<Integer> idsOfPrimary = new HashSet<>();
+
+    private long copiedRevision = NO_REVISION;
     private boolean hasSkippedIds;
+    private int highestIdOfPrimary;
+    private int highestUsedId;
 
     /**
      * A version or a setting.
@@ -54,6 +65,7 @@ public final class SchemaMirror {
         this.source = new RegistryClient(primary);
         this.target = new SchemaImport(standby, SchemaImport.Purpose.STANDBY, warnings);
         this.own = new RegistryClient(standby);
+        this.warnings = warnings;
     }
 
     /**
@@ -70,6 +82,12 @@ public final class SchemaMirror {
         }
     }
 
+    /** Whether a failure of {@link #copyChanges} means that an id stands for different schemas in the two clusters. */
+    public static boolean isConflict(MigrationException failure) {
+        return failure.getCause() instanceof RegistryErrorException error
+                && error.errorCode() == RegistryErrorException.IMPORT_CONFLICT;
+    }
+
     /** Returns whether there was a change to copy. */
     public boolean copyChanges() {
         if (!hasSkippedIds) {
@@ -80,6 +98,8 @@ public final class SchemaMirror {
         export.ifPresent(copied -> {
             Set<Entry> wanted = new HashSet<>();
             copied.pages().forEach(wanted::addAll);
+            wanted.forEach(entry -> idsOfPrimary.add(entry.id()));
+            reserveInPrimary();
             removeOthers(wanted);
             copiedRevision = copied.revision();
         });
@@ -88,7 +108,10 @@ public final class SchemaMirror {
 
     private List<Entry> copy(String text) {
         ObjectNode page = target.parse(text);
-        var _ = target.write(page);
+        if (page.has("highestId")) {
+            highestIdOfPrimary = page.path("highestId").asInt();
+        }
+        highestUsedId = target.write(page).path(RegistryRequest.HIGHEST_USED_ID).asInt();
         return entries(page);
     }
 
@@ -110,13 +133,18 @@ public final class SchemaMirror {
     }
 
     private void removeOthers(Set<Entry> wanted) {
-        List<Entry> others =
-                read(own, "standby", RegistryExport.EMPTY_REVISION, page -> entries(target.parse(page))).stream()
-                        .flatMap(export -> export.pages().stream())
-                        .flatMap(List::stream)
-                        .filter(entry -> !wanted.contains(entry))
-                        .toList();
-        others.stream().mapToInt(Entry::id).max().ifPresent(this::reserveInPrimary);
+        var lost = new LostVersions(source, idsOfPrimary, warnings);
+        List<Entry> others = read(own, "standby", RegistryExport.EMPTY_REVISION, text -> {
+                    ObjectNode page = target.parse(text);
+                    lost.offer(page);
+                    return entries(page);
+                })
+                .stream()
+                .flatMap(export -> export.pages().stream())
+                .flatMap(List::stream)
+                .filter(entry -> !wanted.contains(entry))
+                .toList();
+        idsOfPrimary.addAll(lost.offeredIds());
         for (List<Entry> part : Lists.partition(
                 others.stream().filter(entry -> !entry.isDeleted()).toList(), REMOVALS_PER_PAGE)) {
             ObjectNode page = JsonNodeFactory.instance.objectNode();
@@ -125,12 +153,14 @@ public final class SchemaMirror {
         }
     }
 
-    /** This cluster may have assigned ids while both were primaries. It keeps them, so the primary must not give them to other schemas. */
-    private void reserveInPrimary(int id) {
+    /** This cluster may have assigned ids before the link, or while both were primaries. Clients remember them, so the primary must not give them to other schemas. */
+    private void reserveInPrimary() {
         try {
-            if (id > source.highestId()) {
+            if (highestUsedId > highestIdOfPrimary) {
                 var _ = source.send(new RegistryRequest(
-                        "POST", "/millrace/import", ImportPages.reserving(id).toString()));
+                        "POST",
+                        "/millrace/import",
+                        ImportPages.reserving(highestUsedId).toString()));
             }
         } catch (IOException e) {
             throw RegistryUnavailableException.orRefusal(

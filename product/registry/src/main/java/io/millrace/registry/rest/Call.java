@@ -3,6 +3,7 @@ package io.millrace.registry.rest;
 import io.millrace.registry.state.Changes;
 import io.millrace.registry.state.Companions;
 import io.millrace.registry.state.ErrorCode;
+import io.millrace.registry.state.Mirroring;
 import io.millrace.registry.state.RegistryException;
 import io.millrace.registry.state.RegistryState;
 import io.millrace.registry.state.RegistryStore;
@@ -117,14 +118,20 @@ final class Call {
     }
 
     boolean mayRead(String subject) {
-        return caller.mayAccess(AclOperation.READ, Companions.owner(subject));
+        return mayAccess(AclOperation.READ, subject);
+    }
+
+    /** The readers of a subject also need its versions that were put aside, because records still have their ids. */
+    private boolean mayAccess(AclOperation operation, String subject) {
+        return caller.mayAccess(operation, Companions.owner(subject))
+                || (operation == AclOperation.READ
+                        && Mirroring.isAside(state.subject(subject))
+                        && caller.mayAccess(operation, Companions.owner(Mirroring.origin(subject))));
     }
 
     /** @param subject {@link Settings#GLOBAL} needs the permission on the cluster */
     void require(AclOperation operation, String subject) {
-        if (subject.equals(Settings.GLOBAL)
-                ? !caller.mayAccessCluster(operation)
-                : !caller.mayAccess(operation, Companions.owner(subject))) {
+        if (subject.equals(Settings.GLOBAL) ? !caller.mayAccessCluster(operation) : !mayAccess(operation, subject)) {
             caller.denied(operation, orNull(subject));
             throw new RegistryException(
                     ErrorCode.FORBIDDEN,

@@ -45,6 +45,10 @@ final class ExportRoute {
                 != RegistryExport.EMPTY_REVISION) { // a backup of topics needs no permission for an unused registry
             call.require(AclOperation.DESCRIBE_CONFIGS, Settings.GLOBAL);
         }
+        if (call.target().text("known").equals(Long.toString(call.state().revision()))) {
+            return Responses.json(
+                    Responses.object().put("revision", call.state().revision()));
+        }
         String cursor = call.target().text("cursor");
         if (!cursor.isEmpty() && !cursor.matches("[0-9]{1,18}-[0-9]{1,9}")) {
             throw call.target().invalid("cursor", "the field 'next' of the previous page");

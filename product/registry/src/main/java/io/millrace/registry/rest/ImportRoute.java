@@ -59,6 +59,9 @@ record ImportRoute(Parsers parsers) {
                         changes -> apply(changes, page),
                         done -> done.imported() + " versions");
         ObjectNode body = Responses.object().put("imported", outcome.imported()).put("existing", outcome.existing());
+        page.mirror()
+                .ifPresent(_ ->
+                        body.put(RegistryRequest.HIGHEST_USED_ID, call.state().highestUsedId()));
         Stream.concat(warnings.stream(), outcome.warnings().stream()).forEach(body.putArray("warnings")::add);
         return Responses.json(body);
     }
@@ -74,7 +77,7 @@ record ImportRoute(Parsers parsers) {
         for (JsonFields fields : entries(body, "versions")) {
             ImportedVersion version = version(call, trial.state(), fields, warnings);
             var _ = makeRoom(trial, version, mirror);
-            var _ = version.apply(trial, force || mayHaveMoved(version, mirror));
+            var _ = add(trial, version, force, mirror);
             versions.add(version);
         }
         Map<String, SubjectConfig> configs = new LinkedHashMap<>();
@@ -98,17 +101,16 @@ record ImportRoute(Parsers parsers) {
         return entries(body, name).stream().map(ImportRoute::scope).toList();
     }
 
-    /** Either cluster of a pair can have moved the references of a schema, which changes its fingerprint. */
-    private static boolean mayHaveMoved(ImportedVersion version, Optional<Mirror> mirror) {
-        SchemaContent content = version.content();
-        return mirror.isPresent() && content != null && !content.references().isEmpty();
+    private static SubjectVersion add(
+            Changes changes, ImportedVersion version, boolean force, Optional<Mirror> mirror) {
+        return mirror.isPresent() ? version.applyInStandby(changes) : version.apply(changes, force);
     }
 
     private static Optional<String> makeRoom(Changes changes, ImportedVersion version, Optional<Mirror> mirror) {
         return mirror.flatMap(_ -> Mirroring.makeRoom(changes, version.version()));
     }
 
-    private static List<JsonFields> entries(JsonFields body, String name) {
+    static List<JsonFields> entries(JsonFields body, String name) {
         List<JsonFields> entries = body.objects(name);
         if (entries.size() > ENTRIES_MAX) {
             throw new RegistryException(
@@ -146,7 +148,7 @@ record ImportRoute(Parsers parsers) {
     }
 
     /** A schema that cannot be parsed here is kept, because clients need it to read their records. */
-    private static SchemaContent content(
+    static SchemaContent content(
             Call call, RegistryState state, SubmittedSchema schema, SubjectVersion version, List<String> warnings) {
         try {
             return schema.verbatim(SchemaParser.parse(Parsers.text(call, state, schema)));
@@ -173,7 +175,7 @@ record ImportRoute(Parsers parsers) {
         for (ImportedVersion version : page.versions()) {
             makeRoom(changes, version, page.mirror()).ifPresent(warnings::add);
             RegistryState before = changes.state();
-            SubjectVersion here = version.apply(changes, page.force() || mayHaveMoved(version, page.mirror()));
+            SubjectVersion here = add(changes, version, page.force(), page.mirror());
             imported += before.subject(here.subject()).versions().containsKey(here.version()) ? 0 : 1;
             if (here.deleted() && !version.version().deleted()) {
                 warnings.add("The registry keeps " + here.label() + " soft-deleted.");

@@ -99,6 +99,11 @@ public final class Routes {
                 "/millrace/import",
                 call -> call.require(AclOperation.ALTER, Settings.GLOBAL),
                 new ImportRoute(parsers)::importPage);
+        add(
+                "POST",
+                RegistryRequest.LOST_VERSIONS,
+                call -> call.require(AclOperation.ALTER, Settings.GLOBAL),
+                new LostVersionsRoute(parsers)::putAside);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.millrace.registry.rest;
 
 import io.millrace.registry.state.Companions;
 import io.millrace.registry.state.ErrorCode;
+import io.millrace.registry.state.Mirroring;
 import io.millrace.registry.state.RegistryException;
 import org.apache.kafka.common.utils.Utils;
 
@@ -33,7 +34,7 @@ final class SubjectNames {
                     ErrorCode.INVALID_SUBJECT,
                     "The name of a subject has a control character or invalid Unicode. Remove it.");
         }
-        int bytes = Utils.utf8Length(Companions.owner(subject));
+        int bytes = Utils.utf8Length(Companions.owner(Mirroring.origin(subject)));
         if (bytes > BYTES_MAX) {
             throw new RegistryException(
                     ErrorCode.INVALID_SUBJECT,

@@ -116,7 +116,9 @@ public final class Deletions {
             if (retired.size() >= RETIRED_MAX) {
                 changes.add(new SchemaRemoved(retired.firstKey()));
             }
-            changes.add(new SchemaRetired(schema.id(), schema.content().fingerprint()));
+            SchemaContent content = schema.content();
+            changes.add(new SchemaRetired(
+                    schema.id(), Mirroring.hasMoved(content) ? schema.guid() : content.fingerprint()));
         }
     }
 

@@ -61,6 +61,13 @@ public record ImportedVersion(
         return added;
     }
 
+    /** The same in a standby. Either cluster of a pair can have moved the references of a schema that the other has, or has deleted. */
+    public SubjectVersion applyInStandby(Changes changes) {
+        takeReferences(changes);
+        SchemaContent wanted = content;
+        return apply(changes, wanted != null && Mirroring.hasMoved(wanted));
+    }
+
     /** A standby has moved the references of a schema that its primary has deleted, and then restored from a backup. */
     private void takeReferences(Changes changes) {
         SchemaContent wanted = content;
@@ -103,7 +110,7 @@ public record ImportedVersion(
         UUID before = unused == null
                 ? state.schemaIndex().retired().get(version.id())
                 : unused.content().fingerprint();
-        if (before != null && !before.equals(added.fingerprint()) && !force) {
+        if (before != null && !before.equals(added.fingerprint()) && !before.equals(chosen) && !force) {
             throw conflict(
                     "the id belonged to another schema here, which was permanently deleted. Use an empty registry. If no record has "
                             + "the id, you can also add force=true to the request, and then restart the brokers and clients, which cache ids.");

@@ -19,6 +19,32 @@ public final class Mirroring {
 
     private Mirroring() {}
 
+    /** Returns the place for a version whose number stands for another schema, or may do so later. Its id becomes its number. */
+    public static SubjectVersion aside(SubjectVersion version) {
+        boolean isAside = version.subject().endsWith(ASIDE) && version.version() == version.id();
+        return new SubjectVersion(
+                version.subject() + (isAside ? "" : ASIDE), version.id(), version.id(), true, version.timestampMs());
+    }
+
+    /** Returns the subject whose versions are put aside under this name. Any other name stays as it is. */
+    public static String origin(String subject) {
+        int end = subject.length() - ASIDE.length();
+        return end > 0 && subject.endsWith(ASIDE) ? subject.substring(0, end) : subject;
+    }
+
+    /** Whether a subject has only versions that were put aside. Users can give a subject of their own such a name. */
+    public static boolean isAside(Subject subject) {
+        return subject.name().endsWith(ASIDE)
+                && subject.exists(true)
+                && subject.oldestFirst(true).allMatch(version -> version.equals(aside(version)));
+    }
+
+    /** Whether a schema refers to a version that was put aside. It had another fingerprint before that. */
+    static boolean hasMoved(SchemaContent content) {
+        return content.references().stream()
+                .anyMatch(reference -> reference.subject().endsWith(ASIDE));
+    }
+
     /**
      * Prepares the import of a version of the primary: restores this registry's version if it is only soft-deleted, or moves it aside if it has another id.
      *
@@ -36,8 +62,7 @@ public final class Mirroring {
             }
             return Optional.empty();
         }
-        var aside =
-                new SubjectVersion(present.subject() + ASIDE, present.id(), present.id(), true, present.timestampMs());
+        SubjectVersion aside = aside(present);
         changes.add(new VersionSet(aside));
         RegistryState state = changes.state();
         state.referrers(present)

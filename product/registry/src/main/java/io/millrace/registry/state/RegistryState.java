@@ -63,9 +63,14 @@ public final class RegistryState {
 
     /** Above {@link #highestId} if the counters of a write are lost, and its other records are not. */
     int highestKnownId() {
+        return Math.max(highestId(), highestUsedId());
+    }
+
+    /** The highest id that a schema has or had. Ids that are only reserved do not count. */
+    public int highestUsedId() {
         int stored = schemas.byId().isEmpty() ? 0 : schemas.byId().lastKey();
         int retired = schemas.retired().isEmpty() ? 0 : schemas.retired().lastKey();
-        return Math.max(highestId(), Math.max(stored, retired));
+        return Math.max(stored, retired);
     }
 
     /** The number of a subject's next version. Skips lost versions that other schemas refer to, whose meaning would change. */

@@ -62,6 +62,7 @@ class PermissionsTest {
             PUT    | /mode                                | {"mode":"READONLY"}      | ALTER_CONFIGS cluster
             GET    | /millrace/export                     |                          | DESCRIBE_CONFIGS cluster
             POST   | /millrace/import                     | {"highestId":9}          | ALTER cluster
+            POST   | /millrace/lost                       | {"versions":[]}          | ALTER cluster
             """)
     void needsExactlyOnePermission(String method, String target, @Nullable String body, String permission) {
         admin.register("s", "\"int\"").json();
@@ -96,6 +97,19 @@ class PermissionsTest {
         user.get("/schemas/ids/1/subjects").is("['open']");
         user.get("/millrace/subjects").has("{'total':1}");
         assertThat(user.get("/schemas").json().findValuesAsText("subject")).containsExactly("open");
+    }
+
+    @Test
+    void readersOfASubjectReadItsVersionsThatWerePutAside() {
+        admin.send("POST", "/millrace/lost", """
+                {"versions": [{"subject": "s", "version": 1, "id": 7, "schema": "\\"int\\""}]}\
+                """).has("{'imported':1}");
+        admin.register("t.rewound", avro("R")).json();
+
+        user("READ s").get("/schemas/ids/7").has("{'id':7}");
+        user("READ s").get("/subjects/s.rewound/versions/7?deleted=true").has("{'id':7}");
+        user("READ t").get("/schemas/ids/7").fails(40301);
+        user("READ t").get("/subjects/t.rewound/versions/1").fails(40301);
     }
 
     @Test

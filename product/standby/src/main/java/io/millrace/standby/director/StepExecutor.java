@@ -8,6 +8,8 @@ import io.millrace.broker.api.CommandResults;
 import io.millrace.client.ClusterAdmin;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.standby.StandbyLink;
+import io.millrace.migration.MigrationException;
+import io.millrace.migration.schemas.SchemaMirror;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.standby.link.WayBack;
 import io.millrace.standby.machine.Step;
@@ -73,8 +75,19 @@ final class StepExecutor {
             case Step.ReadQueues each -> with(topics.queues(each.topics()), each.then());
             case Step.CopyPolicies each ->
                 after(() -> topics.copyPolicies(each.wanted(), each.replaced()), each.then());
-            case Step.CopySchemas each -> with(topics.copySchemas(), each.then());
+            case Step.CopySchemas each -> copySchemas(each);
         };
+    }
+
+    private Supplier<Step> copySchemas(Step.CopySchemas step) {
+        try {
+            return with(topics.copySchemas(), step.then());
+        } catch (MigrationException e) {
+            if (!SchemaMirror.isConflict(e)) {
+                throw e;
+            }
+            return with(String.valueOf(e.getMessage()), step.ifConflict());
+        }
     }
 
     private static <T> Supplier<Step> with(T result, Function<T, Step> then) {

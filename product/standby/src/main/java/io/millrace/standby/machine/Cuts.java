@@ -73,10 +73,15 @@ final class Cuts {
                 });
     }
 
-    /** @param then gets the ends of the cut that this round has saved, if any */
+    /**
+     * A forced promotion also keeps records after the saved cut, so their schemas do not wait for the next one.
+     *
+     * @param then gets the ends of the cut that this round has saved, if any
+     */
     Step advance(Primary primary, Function<Optional<Map<TopicPartition, Long>>, Step> then) {
         pending = pending.filter(taken -> canBeReached(taken, primary));
-        return pending.map(taken -> saveIfReached(taken, primary, then)).orElseGet(() -> takeTwice(primary, then));
+        return pending.map(taken -> SchemaFollowing.copy(at, () -> saveIfReached(taken, primary, then)))
+                .orElseGet(() -> takeTwice(primary, then));
     }
 
     /** The first list of topics is from before the copy of the metadata, which can take longer than the time between two new topics. */
@@ -144,18 +149,11 @@ final class Cuts {
                             missing,
                             spoiling -> !spoiling.isEmpty()
                                     ? ifUseless.apply(after)
-                                    : copySchemas(() -> {
+                                    : SchemaFollowing.copy(at, () -> {
                                         pending = Optional.of(taken);
                                         return measureEnds(() -> saveIfReached(taken, after, then));
                                     }));
                 }));
-    }
-
-    /** Older disks that lack a schema would give its id to another one, so they have to lack a count too. */
-    private Step copySchemas(Supplier<Step> then) {
-        return new Step.CopySchemas(hasChanged -> hasChanged
-                ? PeerContact.raiseCount(at, count -> PeerContact.requireHistory(at, count, then))
-                : then.get());
     }
 
     private static boolean isSameTopic(Taken taken, Primary primary, String name) {

@@ -110,12 +110,7 @@ final class Following {
      * written again.
      */
     private Step stopCopies(Supplier<Step> then) {
-        return at.store(
-                CopyQueries.partitions(CopyQueries.marked(at.image(), CopyMark::isCopy)).stream()
-                        .filter(partition -> !at.image().state().has(StateParts.COPY_STOPS, partition))
-                        .<StateChange<?, ?>>map(partition -> StateParts.COPY_STOPS.set(partition, UNKNOWN_HISTORY))
-                        .toList(),
-                then);
+        return at.store(StoredRows.stopAll(at.image(), UNKNOWN_HISTORY), then);
     }
 
     /** Older disks of this cluster can have a writable topic that the primary has since copied, and was promoted from. */
@@ -163,8 +158,13 @@ final class Following {
         }
         Supplier<Step> cut = () -> findStops(() ->
                 cuts.startGroups(primary, () -> cuts.advance(primary, reached -> planned.afterCut(primary, reached))));
+        if (!withMetadata) {
+            return cut.get();
+        }
         // The copy of the metadata can replace a topic by another of its name.
-        return withMetadata ? copyMetadata(primary, () -> cuts.measureOwn(cut)) : cut.get();
+        Supplier<Step> metadata = () -> copyMetadata(primary, () -> cuts.measureOwn(cut));
+        // No copy begins without its schemas. If those fail, the running copies still need their new groups.
+        return cuts.startGroups(primary, () -> SchemaFollowing.copy(at, metadata));
     }
 
     /** Policies are read first and copied last, so that a topic keeps its retention before a shorter default arrives. */

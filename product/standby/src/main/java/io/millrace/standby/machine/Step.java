@@ -156,6 +156,9 @@ public sealed interface Step {
     /** @param replaced the policies of this cluster that are changed or removed if the wanted ones differ */
     record CopyPolicies(ClusterPolicies wanted, ClusterPolicies replaced, Supplier<Step> then) implements Step {}
 
-    /** @param then gets whether the primary had changed its schemas */
-    record CopySchemas(Function<Boolean, Step> then) implements Step {}
+    /**
+     * @param then gets whether the primary had changed its schemas
+     * @param ifConflict gets a sentence if an id stands for different schemas in the two clusters
+     */
+    record CopySchemas(Function<Boolean, Step> then, Function<String, Step> ifConflict) implements Step {}
 }

@@ -131,7 +131,10 @@ final class ModelSteps {
             case Step.ReadPolicies each -> with(ClusterPolicies.NONE, each.then());
             case Step.ReadQueues each -> with(queues(each.topics()), each.then());
             case Step.CopyPolicies each -> each.then();
-            case Step.CopySchemas each -> with(copySchemas(), each.then());
+            case Step.CopySchemas each ->
+                pair.schemaConflict.isEmpty()
+                        ? with(copySchemas(), each.then())
+                        : with(pair.schemaConflict, each.ifConflict());
         };
     }
 

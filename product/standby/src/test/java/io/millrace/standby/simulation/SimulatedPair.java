@@ -26,6 +26,9 @@ final class SimulatedPair {
     final ModelCluster east;
     final ModelCluster west;
     final PairChecks checks;
+    /** The message with which each copy of the schemas fails, or empty. */
+    String schemaConflict = "";
+
     long nowMs = 1_000_000;
     boolean isLinkCut;
 

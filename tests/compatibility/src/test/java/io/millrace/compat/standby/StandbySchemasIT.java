@@ -3,6 +3,7 @@ package io.millrace.compat.standby;
 import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,7 +87,54 @@ class StandbySchemasIT {
                             .assertSucceeded()
                             .out())
                     .contains("string");
+            assertThat(west.millrace("schema", "show", "--id", "1")
+                            .assertSucceeded()
+                            .out())
+                    .as("the schema that the failover had lost")
+                    .contains("string");
         }
+    }
+
+    /** A restore skips ids in the primary, which the standby does not learn while it is down. */
+    @Test
+    void promotedStandbyAvoidsTheIdsThatItsPrimaryHasAssignedAfterARestore(@TempDir Path files) throws IOException {
+        try (var east = Region.single("restored-east");
+                var west = Region.single("restored-west")) {
+            east.write("orders", List.of("a"));
+            assertThat(register(east, files, "int")).isEqualTo(1);
+            String backup = files.resolve("backup").toString();
+            east.millrace("backup", backup).assertSucceeded();
+            west.follow(east);
+            west.awaitCut();
+
+            west.kill();
+            east.millrace("restore", backup).assertSucceeded();
+            int lost = register(east, files, "string");
+            east.kill();
+            west.startAgain();
+            west.millrace("standby", "promote", "--force").assertSucceeded();
+            int later = register(west, files, "long");
+            east.startAgain();
+            east.follow(west, "--rewind");
+            east.awaitCut();
+
+            assertThat(lost).isBetween(1_001, later - 1);
+            for (Region region : List.of(east, west)) {
+                assertThat(region.millrace("schema", "show", "--id", "" + lost).out())
+                        .contains("string");
+                assertThat(region.millrace("schema", "show", "--id", "" + later).out())
+                        .contains("long");
+            }
+        }
+    }
+
+    /** Registers a primitive type under its own name, and returns the id. */
+    private static int register(Region region, Path files, String type) throws IOException {
+        Path file = Files.writeString(files.resolve(type + ".avsc"), '"' + type + '"');
+        String json = region.millrace("schema", "register", type, file.toString(), "--json")
+                .assertSucceeded()
+                .out();
+        return new JsonMapper().readTree(json).required("id").intValue();
     }
 
     @Test

@@ -100,7 +100,7 @@ class StandbySchemasIT {
     void promotedStandbyAvoidsTheIdsThatItsPrimaryHasAssignedAfterARestore(@TempDir Path files) throws IOException {
         try (var east = Region.single("restored-east");
                 var west = Region.single("restored-west")) {
-            east.write("orders", List.of("a"));
+            east.millrace("topic", "create", "orders").assertSucceeded();
             assertThat(register(east, files, "int")).isEqualTo(1);
             String backup = files.resolve("backup").toString();
             east.millrace("backup", backup).assertSucceeded();

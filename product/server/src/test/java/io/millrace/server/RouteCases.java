@@ -206,7 +206,7 @@ final class RouteCases {
                 CommitTable DeleteTable DescribeTables
                 ChangeConnector DescribeConnectors DescribeConnectorOffsets ListConnectorClasses ValidateConnector CompareConnector
                 CreateStandby DescribeStandby PromoteStandby DescribePrimary DescribeReadOnly ListPendingOffsets
-                AnnounceRole DescribeEarlierCompaction CountCopy CheckOtherCluster CheckWayBack ReadFinishedJobs TakeCut CutStep
+                AnnounceRole DescribeEarlierCompaction CountCopy CheckOtherCluster CheckWayBack CheckOwnLogin ReadFinishedJobs TakeCut CutStep
                 FindRecords FindInLogs
                 Restore RestorePointStep FindObjects VerifyObjects VerifyLogs Report.balance Report.brokers Report.changes Report.clients
                 Report.damage Report.deleted Report.disks Report.files Report.lag Report.lost_objects Report.memory Report.pins Report.racks Report.repair

@@ -19,6 +19,7 @@ import io.millrace.standby.director.Director;
 import io.millrace.standby.machine.StandbyStateMachine;
 import io.millrace.standby.machine.StatusReport;
 import io.millrace.standby.operation.AnnounceRoleOperation;
+import io.millrace.standby.operation.CheckOwnLoginOperation;
 import io.millrace.standby.operation.CheckWayBackOperation;
 import io.millrace.standby.operation.CountCopyOperation;
 import io.millrace.standby.operation.CreateStandbyOperation;
@@ -68,6 +69,7 @@ public final class Standby implements AutoCloseable {
                 new CountCopyOperation(metadata),
                 new ProbeClusterOperation(),
                 new CheckWayBackOperation(metadata),
+                new CheckOwnLoginOperation(metadata),
                 new PurgeCopyOperation(metadata, replicas),
                 new ReadFinishedJobsOperation(metadata, queues),
                 new DescribeStandbyOperation(this::localStatus));

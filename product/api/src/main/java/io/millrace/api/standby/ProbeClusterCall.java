@@ -13,6 +13,10 @@ public final class ProbeClusterCall {
     public static final OperationType<OperationType.Empty, Result> WAY_BACK =
             OperationType.json("CheckWayBack", OperationType.Empty.class, Result.class);
 
+    /** Lets a standby log in to itself with the link's login, as it must in a promotion. Only a refusal of that login is a problem. */
+    public static final OperationType<OperationType.Empty, Result> OWN_LOGIN =
+            OperationType.json("CheckOwnLogin", OperationType.Empty.class, Result.class);
+
     /**
      * @param settings of a client, as in a link
      * @param clusterId of the cluster to which they must lead

@@ -4,9 +4,11 @@ import io.millrace.api.standby.FailoverCalls.Description;
 import io.millrace.api.standby.FailoverCalls.Listener;
 import io.millrace.api.standby.ProbeClusterCall;
 import io.millrace.cli.command.CliException;
+import io.millrace.cli.output.Table;
 import io.millrace.client.AdminResponses;
 import io.millrace.client.ClusterAdmin;
 import io.millrace.client.RequestRetries;
+import io.millrace.protocol.operation.OperationType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,7 +19,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.admin.DescribeClusterResult;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
 
 /**
  * Lets the brokers of both clusters try the settings of a link before it is stored. The command's own connections prove nothing about
@@ -54,6 +58,41 @@ final class LinkProof {
             warning.accept(
                     "Brokers of version 1.2 cannot try the link. Run this command again when both clusters are upgraded.");
         }
+        return settings;
+    }
+
+    /**
+     * Returns the settings of this command if the standby no longer accepts the login that its link has for it, and otherwise none. Without the
+     * primary, nothing else can replace that login.
+     *
+     * @throws CliException if the brokers cannot use the settings of this command either
+     */
+    static Map<String, String> newOwnLogin(
+            ClusterAdmin standby, Map<String, Object> properties, Consumer<String> warning) {
+        String refusal = standby.find(ProbeClusterCall.OWN_LOGIN, new OperationType.Empty())
+                .map(result -> Table.printable(result.problem()))
+                .orElse("");
+        if (refusal.isEmpty()) {
+            return Map.of();
+        }
+        DescribeClusterResult cluster = standby.describeCluster();
+        Map<String, String> settings = PortableSettings.of(properties, AdminResponses.await(cluster.nodes()));
+        String problem;
+        try {
+            problem = standby.call(
+                            ProbeClusterCall.TYPE,
+                            new ProbeClusterCall.Request(settings, AdminResponses.await(cluster.clusterId())))
+                    .problem();
+        } catch (InvalidConfigurationException e) {
+            problem = e.getMessage() + '.';
+        }
+        if (!problem.isEmpty()) {
+            throw CliException.failed(
+                    refusal + " The brokers cannot use the login of this command either. " + Table.printable(problem)
+                            + " Run it as a super user with a password or a certificate, at a listener that the brokers reach. Nothing was changed.");
+        }
+        warning.accept(refusal
+                + " A forced promotion uses the login of this command instead, which must be that of a super user.");
         return settings;
     }
 

@@ -26,6 +26,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Node;
 import org.jspecify.annotations.Nullable;
@@ -131,6 +132,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
             new OwnNames(admin, own, before, link).requireGroupsKept(primary);
             OwnNames.uncopiedGroups(primary, link).ifPresent(this::warn);
             RewindPreview preview = compare(admin, primary, own.clusterId(), link.primaryId(), before);
+            Optional<SchemaMirror> schemas = checkSchemas(admin, primary, preview.own());
             if (rewinds) {
                 showRewind(admin, preview, link, omitted);
             }
@@ -140,6 +142,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
                             + (rewinds ? ", and lose the records that the primary lacks." : "."))) {
                 return ExitCode.DONE;
             }
+            schemas.ifPresent(SchemaMirror::separateIds);
             Settings settings =
                     admin.call(CreateStandbyCall.TYPE, new CreateStandbyCall.Request(link, List.of(), omitted));
             tellAddresses(primary, preview.primary(), link.reversed(own.clusterId(), wayBack));
@@ -160,7 +163,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
         return ExitCode.DONE;
     }
 
-    /** Describes each cluster as the other one sees it, and refuses a primary that has lost a state that this cluster has copied, or has other schemas under its ids. */
+    /** Describes each cluster as the other one sees it, and refuses a primary that has lost a state that this cluster has copied. */
     private RewindPreview compare(
             ClusterAdmin admin, ClusterAdmin primary, String ownId, String primaryId, StandbyStatus status) {
         Primary own = admin.call(DescribePrimaryCall.TYPE, new DescribePrimaryCall.Request(true, primaryId, true));
@@ -168,12 +171,20 @@ final class StandbyCreateCommand extends StandbySubcommand {
         if (other.isOlderThanCopyIn(own)) {
             throw CliException.failed("This cluster cannot follow " + from + ". " + StandbyStatus.LOST_HISTORY);
         }
-        if (own.standing()
-                .filter(standing -> standing.kind() != PairRole.Kind.STANDBY)
-                .isPresent()) {
-            new SchemaMirror(new ClusterRegistry(primary), new ClusterRegistry(admin), this::warn).check();
-        }
         return new RewindPreview(own, other, status);
+    }
+
+    /** Refuses a primary that has other schemas under this cluster's ids. Returns empty if a running link compares them already. */
+    private Optional<SchemaMirror> checkSchemas(ClusterAdmin admin, ClusterAdmin primary, Primary own) {
+        if (own.standing()
+                .map(standing -> standing.kind() == PairRole.Kind.STANDBY)
+                .orElse(!own.standbyOf().isEmpty())) {
+            return Optional.empty();
+        }
+        var schemas = new SchemaMirror(new ClusterRegistry(primary), new ClusterRegistry(admin), this::warn);
+        own.standing()
+                .ifPresent(_ -> schemas.check()); // brokers of version 1.2 would take a replaced version for a conflict
+        return Optional.of(schemas);
     }
 
     /** A promoted cluster watches its former primary, which may have returned at another address. */

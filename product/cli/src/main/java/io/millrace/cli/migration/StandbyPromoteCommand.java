@@ -71,6 +71,7 @@ final class StandbyPromoteCommand extends StandbySubcommand {
         if (status.state().equals(StandbyStatus.NONE)) {
             return detaches ? detach(admin, status.peer(), request) : alreadyPrimary(watch, status.peer());
         }
+        Map<String, String> login = isForced ? LinkProof.newOwnLogin(admin, properties, this::warn) : Map.of();
         List<String> refusals = refusals(admin, status, request);
         String change = change(status, showHeldBack(status));
         if (confirmation.isDryRun()) {
@@ -83,7 +84,7 @@ final class StandbyPromoteCommand extends StandbySubcommand {
             throw CliException.failed(String.join("\n", refusals));
         }
         confirmation.ask(() -> change);
-        admin.call(PromoteStandbyCall.TYPE, request);
+        admin.call(PromoteStandbyCall.TYPE, new Request(isForced, allowsPartialTransactions, detaches, login));
         watch.awaitEnd();
         printResult("This cluster is promoted. " + finish(admin, watch, status), "promoted", true);
         return ExitCode.DONE;

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Copies one registry to another as a standby does, and compares the two through the requests of clients. */
@@ -69,7 +70,7 @@ class SchemaMirrorTest {
                     .put("subject", referenced)
                     .put("version", 1);
         }
-        return send(primary, "POST", "/subjects/" + subject + "/versions", body.toString());
+        return send(primary, "POST", "/subjects/" + subject + "/versions?normalize=" + (number == 3), body.toString());
     }
 
     private void purge(String path) {
@@ -294,6 +295,70 @@ class SchemaMirrorTest {
                 .isInstanceOfSatisfying(
                         MigrationException.class,
                         failure -> assertThat(SchemaMirror.isConflict(failure)).isTrue());
+    }
+
+    @Test
+    void conflictWithASchemaThatThePrimaryHasDeletedLastsUntilTheStandbyDeletesItsOwn() {
+        assertThat(register("b", 1, "").status()).isEqualTo(200);
+        exchangeRoles();
+        assertThat(register("a", 1, "").status()).isEqualTo(200);
+        purge("/subjects/a");
+
+        assertThatThrownBy(mirror()::check).hasMessageContainingAll("the id 1", "another schema here", "subject 'b'");
+        assertThatThrownBy(mirror()::copyChanges).hasMessageContaining("another schema here");
+
+        exchangeRoles();
+        purge("/subjects/b");
+        exchangeRoles();
+        mirror().check();
+        assertThat(mirror().copyChanges()).isTrue();
+        exchangeRoles();
+        assertThat(mirror().copyChanges()).isTrue();
+    }
+
+    /** The two registries compute their fingerprints from different texts. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            AVRO     | {"fields": [{"type": {"type": "int"}, "name": "f", "z": 1, "y": 2}], "name": "R", "type": "record"}
+            JSON     | {"type": "object", "properties": {"z": {"type": "string"}, "a": {"type": "number"}}}
+            PROTOBUF | syntax = "proto3"; /* note */ message R { string z = 2; map<string, int32> a = 1; }
+            """)
+    void permanentDeletionIsNoConflict(String type, String schema) {
+        String body = JSON.createObjectNode()
+                .put("schemaType", type)
+                .put("schema", schema)
+                .toString();
+        assertThat(send(primary, "POST", "/subjects/a/versions?normalize=true", body)
+                        .status())
+                .isEqualTo(200);
+        assertThat(send(primary, "POST", "/subjects/b/versions", body).status()).isEqualTo(200);
+        assertThat(mirror().copyChanges()).isTrue();
+        for (int switches = 0; switches < 3; switches++) {
+            purge("/subjects/a");
+            purge("/subjects/b");
+
+            assertThat(mirror().copyChanges()).isTrue();
+
+            assertThat(get(primary, "/schemas?deleted=true")).isEmpty();
+            exchangeRoles();
+            assertThat(mirror().copyChanges()).isTrue();
+            assertThat(get(standby, "/schemas?deleted=true")).hasSize(2);
+        }
+    }
+
+    @Test
+    void formerPrimaryThatIsPromotedBeforeItsFirstCopyAvoidsTheIdsOfTheOtherCluster() {
+        assertThat(mirror().copyChanges()).isTrue();
+        exchangeRoles();
+        assertThat(register("a", 1, "").body()).contains("\"id\":100001,");
+
+        mirror().separateIds();
+
+        exchangeRoles();
+        assertThat(register("b", 1, "").body()).contains("\"id\":200002,");
+        mirror().separateIds();
+        exchangeRoles();
+        assertThat(register("c", 1, "").body()).contains("\"id\":300003,");
     }
 
     @ParameterizedTest

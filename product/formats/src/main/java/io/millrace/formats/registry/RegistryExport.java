@@ -19,6 +19,9 @@ public record RegistryExport<T>(long revision, int versions, List<T> pages) {
     /** The revision of a registry to which nothing was ever written. */
     public static final long EMPTY_REVISION = 0;
 
+    /** The list of a page with the ids of permanently deleted schemas, and the parameter that asks for it. */
+    public static final String RETIRED = "retired";
+
     private static final int SNAPSHOT_LOST = 40902;
     private static final int ATTEMPTS_MAX = 5;
 
@@ -34,9 +37,16 @@ public record RegistryExport<T>(long revision, int versions, List<T> pages) {
      */
     public static <T> Optional<RegistryExport<T>> read(RegistryClient registry, long knownRevision, PageSink<T> sink)
             throws IOException {
+        return read(registry, knownRevision, false, sink);
+    }
+
+    /** @param withRetiredIds whether the pages have the list {@link #RETIRED}, which only a standby imports */
+    public static <T> Optional<RegistryExport<T>> read(
+            RegistryClient registry, long knownRevision, boolean withRetiredIds, PageSink<T> sink) throws IOException {
+        String path = "/millrace/export?" + RETIRED + '=' + withRetiredIds;
         for (int attempt = 1; ; attempt++) {
             try {
-                return readOnce(registry, knownRevision, sink);
+                return readOnce(registry, path, knownRevision, sink);
             } catch (RegistryErrorException e) {
                 if (e.errorCode() != SNAPSHOT_LOST || attempt == ATTEMPTS_MAX) {
                     throw e;
@@ -46,9 +56,8 @@ public record RegistryExport<T>(long revision, int versions, List<T> pages) {
     }
 
     private static <T> Optional<RegistryExport<T>> readOnce(
-            RegistryClient registry, long knownRevision, PageSink<T> sink) throws IOException {
-        JsonNode page = registry.send(RegistryRequest.get(
-                "/millrace/export" + (knownRevision > EMPTY_REVISION ? "?known=" + knownRevision : "")));
+            RegistryClient registry, String path, long knownRevision, PageSink<T> sink) throws IOException {
+        JsonNode page = registry.send(RegistryRequest.get(path + "&known=" + knownRevision));
         long revision =
                 RegistryJson.field(page, "revision", JsonNode::isIntegralNumber).longValue();
         if (revision == knownRevision) {
@@ -62,7 +71,7 @@ public record RegistryExport<T>(long revision, int versions, List<T> pages) {
         int versions = 0;
         while (true) {
             versions += page.path("versions").size();
-            for (String list : List.of("versions", "configs", "modes")) {
+            for (String list : List.of("versions", "configs", "modes", RETIRED)) {
                 for (JsonNode entry : page.path(list)) {
                     store(divided.add(list, entry), sink, pages);
                 }
@@ -72,7 +81,7 @@ public record RegistryExport<T>(long revision, int versions, List<T> pages) {
                 store(divided.finish(), sink, pages);
                 return Optional.of(new RegistryExport<>(revision, versions, pages));
             }
-            page = registry.send(RegistryRequest.get("/millrace/export?cursor=" + RegistryClient.escape(next)));
+            page = registry.send(RegistryRequest.get(path + "&cursor=" + RegistryClient.escape(next)));
         }
     }
 

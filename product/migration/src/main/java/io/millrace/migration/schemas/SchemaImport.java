@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.formats.registry.ImportPages;
 import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryTransport;
@@ -31,8 +30,9 @@ public final class SchemaImport {
     private static final String ADVICE =
             "Correct that and run the command again, or leave the schemas out with --no-schemas.";
     private static final String STANDBY_ADVICE =
-            "A standby never gives an id to another schema, because clients remember ids. If that is the conflict, back up the standby, "
-                    + "start it with empty data directories, and make it the standby again.";
+            "A standby never gives an id to another schema, because records and clients keep ids. If that is the conflict, and no record needs these schemas, "
+                    + "delete the versions with that id permanently in both clusters. Otherwise back up the standby, start it with empty data directories, "
+                    + "and make it the standby again.";
     private static final JsonMapper JSON = new JsonMapper();
 
     /** The source may have assigned further ids after it was last read, and clients and other systems still have them. */
@@ -136,11 +136,6 @@ public final class SchemaImport {
         return purpose == Purpose.STANDBY ? SKIPPED_IDS_OF_STANDBY : SKIPPED_IDS;
     }
 
-    /** Keeps the first ids free, which a source without schemas may assign before it is read again. */
-    void skipFirstIds() {
-        send(false, ImportPages.reserving(skippedIds()));
-    }
-
     void add(String page) {
         add(parse(page));
     }
@@ -161,7 +156,7 @@ public final class SchemaImport {
                         .mapToInt(entry -> entry.path("id").asInt())
                         .max()
                         .orElse(0));
-        if (highestId > 0 && highestId < Integer.MAX_VALUE / 2) {
+        if ((highestId > 0 || purpose == Purpose.STANDBY) && highestId < Integer.MAX_VALUE / 2) {
             page.put(
                     "highestId",
                     highestId + skippedIds()); // in the same write, so that an interruption cannot separate them

@@ -24,6 +24,7 @@ import java.util.function.Consumer;
  * the standby can still have records with its id. The primary in turn learns the ids that only the standby has used. Used by one thread.
  */
 public final class SchemaMirror {
+    private static final String PRIMARY = "primary";
     private static final int REMOVALS_PER_PAGE = 2_000;
 
     /** Even an empty primary is copied once, because the standby may have schemas of its own. */
@@ -39,7 +40,6 @@ public final class SchemaMirror {
     private final Set<Integer> idsOfPrimary = new HashSet<>();
 
     private long copiedRevision = NO_REVISION;
-    private boolean hasSkippedIds;
     private int highestIdOfPrimary;
     private int highestUsedId;
 
@@ -75,11 +75,27 @@ public final class SchemaMirror {
      */
     public void check() {
         if (read(own, "standby", RegistryExport.EMPTY_REVISION, _ -> List.of()).isPresent()) {
-            var _ = read(source, "primary", RegistryExport.EMPTY_REVISION, page -> {
+            var _ = read(source, PRIMARY, RegistryExport.EMPTY_REVISION, page -> {
                 target.check(page);
                 return List.of();
             });
         }
+    }
+
+    /**
+     * Lets each cluster skip the ids that the other one has used. A link does that with its first copy, but either cluster can assign an id before
+     * that: the primary at any time, and the standby after a forced promotion.
+     */
+    public void separateIds() {
+        try {
+            write(ImportPages.reserving(source.send(RegistryRequest.get("/millrace/export"))
+                    .path("highestId")
+                    .asInt()));
+        } catch (IOException e) {
+            throw RegistryUnavailableException.orRefusal(
+                    "read the schemas of the primary", e, "Run 'millrace doctor' there.");
+        }
+        reserveInPrimary();
     }
 
     /** Whether a failure of {@link #copyChanges} means that an id stands for different schemas in the two clusters. */
@@ -90,11 +106,7 @@ public final class SchemaMirror {
 
     /** Returns whether there was a change to copy. */
     public boolean copyChanges() {
-        if (!hasSkippedIds) {
-            target.skipFirstIds();
-            hasSkippedIds = true;
-        }
-        Optional<RegistryExport<List<Entry>>> export = read(source, "primary", copiedRevision, this::copy);
+        Optional<RegistryExport<List<Entry>>> export = read(source, PRIMARY, copiedRevision, this::copy);
         export.ifPresent(copied -> {
             Set<Entry> wanted = new HashSet<>();
             copied.pages().forEach(wanted::addAll);
@@ -108,11 +120,15 @@ public final class SchemaMirror {
 
     private List<Entry> copy(String text) {
         ObjectNode page = target.parse(text);
-        if (page.has("highestId")) {
-            highestIdOfPrimary = page.path("highestId").asInt();
-        }
-        highestUsedId = target.write(page).path(RegistryRequest.HIGHEST_USED_ID).asInt();
+        write(page);
         return entries(page);
+    }
+
+    private void write(ObjectNode pageOfPrimary) {
+        highestIdOfPrimary = pageOfPrimary.path("highestId").asInt(highestIdOfPrimary);
+        highestUsedId = target.write(pageOfPrimary)
+                .path(RegistryRequest.HIGHEST_USED_ID)
+                .asInt();
     }
 
     private static List<Entry> entries(JsonNode page) {
@@ -157,6 +173,7 @@ public final class SchemaMirror {
     private void reserveInPrimary() {
         try {
             if (highestUsedId > highestIdOfPrimary) {
+                var _ = target.write(ImportPages.reserving(highestUsedId)); // first, so that this cluster stays ahead
                 var _ = source.send(new RegistryRequest(
                         "POST",
                         "/millrace/import",
@@ -171,7 +188,7 @@ public final class SchemaMirror {
     private static Optional<RegistryExport<List<Entry>>> read(
             RegistryClient registry, String role, long knownRevision, RegistryExport.PageSink<List<Entry>> sink) {
         try {
-            return RegistryExport.read(registry, knownRevision, sink);
+            return RegistryExport.read(registry, knownRevision, role.equals(PRIMARY), sink);
         } catch (IOException e) {
             throw RegistryUnavailableException.orRefusal(
                     "read the schemas of the " + role, e, "Run 'millrace doctor' there.");

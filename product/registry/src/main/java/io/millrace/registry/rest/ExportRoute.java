@@ -7,6 +7,7 @@ import io.millrace.formats.registry.RegistryResponse;
 import io.millrace.registry.state.ErrorCode;
 import io.millrace.registry.state.RegistryException;
 import io.millrace.registry.state.RegistryState;
+import io.millrace.registry.state.RetiredId;
 import io.millrace.registry.state.Settings;
 import io.millrace.registry.state.StoredSchema;
 import io.millrace.registry.state.SubjectVersion;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 
 /**
@@ -38,7 +40,8 @@ final class ExportRoute {
     /** @param array the field of the page to which the entry belongs */
     private record Entry(String array, Supplier<ObjectNode> json) {}
 
-    private record Snapshot(long revision, int highestId, List<Entry> entries) {}
+    /** @param retiredIds the number of entries at the end that only a standby asks for */
+    private record Snapshot(long revision, int highestId, List<Entry> entries, int retiredIds) {}
 
     RegistryResponse page(Call call) {
         if (call.state().revision()
@@ -61,14 +64,15 @@ final class ExportRoute {
         ObjectNode page =
                 Responses.object().put("revision", snapshot.revision()).put("highestId", snapshot.highestId());
         List.of("versions", "configs", "modes").forEach(page::putArray);
-        int end = Math.min(snapshot.entries().size(), position + PAGE_ENTRIES);
+        int size = snapshot.entries().size() - (call.target().flag(RegistryExport.RETIRED) ? 0 : snapshot.retiredIds());
+        int end = Math.min(size, position + PAGE_ENTRIES);
         for (int chars = 0; position < end && chars < PAGE_CHARS; position++) {
             Entry entry = snapshot.entries().get(position);
             String json = entry.json().get().toString();
             page.withArrayProperty(entry.array()).addRawValue(new RawValue(json));
             chars += json.length();
         }
-        if (position < snapshot.entries().size()) {
+        if (position < size) {
             keep(snapshot);
             page.put("next", snapshot.revision() + "-" + position);
         }
@@ -88,7 +92,18 @@ final class ExportRoute {
                     ErrorCode.EXPORT_EXPIRED,
                     "The registry has changed, and its leader no longer has the snapshot of this export. Start the export again.");
         }
-        return new Snapshot(revision, state.highestId(), entries(state));
+        List<Entry> retired = RetiredId.of(state)
+                .map(each -> new Entry(
+                        RegistryExport.RETIRED,
+                        () -> Responses.object()
+                                .put("id", each.id())
+                                .put("mark", each.mark().toString())))
+                .toList();
+        return new Snapshot(
+                revision,
+                state.highestId(),
+                Stream.concat(entries(state).stream(), retired.stream()).toList(),
+                retired.size());
     }
 
     private void keep(Snapshot snapshot) {

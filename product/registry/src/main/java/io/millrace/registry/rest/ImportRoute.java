@@ -2,6 +2,7 @@ package io.millrace.registry.rest;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.formats.parser.SchemaParser;
+import io.millrace.formats.registry.RegistryExport;
 import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryResponse;
 import io.millrace.formats.schema.InvalidSchemaException;
@@ -13,6 +14,7 @@ import io.millrace.registry.state.Mirroring;
 import io.millrace.registry.state.Mode;
 import io.millrace.registry.state.RegistryException;
 import io.millrace.registry.state.RegistryState;
+import io.millrace.registry.state.RetiredId;
 import io.millrace.registry.state.SchemaContent;
 import io.millrace.registry.state.SettingChanges;
 import io.millrace.registry.state.Settings;
@@ -80,6 +82,8 @@ record ImportRoute(Parsers parsers) {
             var _ = add(trial, version, force, mirror);
             versions.add(version);
         }
+        mirror.ifPresent(_ -> entries(body, RegistryExport.RETIRED)
+                .forEach(fields -> retired(fields).requireNoOtherSchema(call.state())));
         Map<String, SubjectConfig> configs = new LinkedHashMap<>();
         for (JsonFields fields : entries(body, "configs")) {
             List<String> unsupported = SettingRoutes.unsupportedFields(fields);
@@ -95,6 +99,12 @@ record ImportRoute(Parsers parsers) {
         Map<String, Mode> modes = new LinkedHashMap<>();
         entries(body, "modes").forEach(fields -> modes.put(scope(fields), SettingRoutes.readMode(fields)));
         return new Page(body.number("highestId", 0), versions, configs, modes, force, mirror);
+    }
+
+    private static RetiredId retired(JsonFields fields) {
+        return new RetiredId(
+                fields.positive("id"),
+                SchemaRoutes.parseGuid(fields.requiredText("mark")).orElseThrow(() -> fields.missing("mark")));
     }
 
     private static List<String> scopes(JsonFields body, String name) {

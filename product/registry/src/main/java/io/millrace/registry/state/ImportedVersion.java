@@ -65,7 +65,18 @@ public record ImportedVersion(
     public SubjectVersion applyInStandby(Changes changes) {
         takeReferences(changes);
         SchemaContent wanted = content;
-        return apply(changes, wanted != null && Mirroring.hasMoved(wanted));
+        try {
+            return apply(changes, wanted != null && Mirroring.hasMoved(wanted));
+        } catch (RegistryException e) {
+            // The advice for other imports does not fit a standby.
+            throw e.error() != ErrorCode.IMPORT_CONFLICT
+                    ? e
+                    : new RegistryException(
+                            e.error(),
+                            "The primary has the id " + version.id() + " for " + version.label()
+                                    + ", but the id belongs to another schema here, or did so before a permanent deletion.",
+                            e);
+        }
     }
 
     /** A standby has moved the references of a schema that its primary has deleted, and then restored from a backup. */
@@ -110,7 +121,7 @@ public record ImportedVersion(
         UUID before = unused == null
                 ? state.schemaIndex().retired().get(version.id())
                 : unused.content().fingerprint();
-        if (before != null && !before.equals(added.fingerprint()) && !before.equals(chosen) && !force) {
+        if (before != null && !force && !new RetiredId(version.id(), before).matches(state, chosen, added)) {
             throw conflict(
                     "the id belonged to another schema here, which was permanently deleted. Use an empty registry. If no record has "
                             + "the id, you can also add force=true to the request, and then restart the brokers and clients, which cache ids.");

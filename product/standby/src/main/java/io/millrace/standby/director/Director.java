@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -93,19 +94,32 @@ public final class Director implements AutoCloseable {
             Supplier<Step> next = steps.execute(step);
             return machine.resume(now(metadata), next);
         } catch (RuntimeException e) {
-            return machine.fail(now(metadata), describe(e));
+            return machine.fail(now(metadata), describe(step, e));
         }
     }
 
     /** Returns the failure as a sentence. */
-    private String describe(RuntimeException failure) {
+    private String describe(Step step, RuntimeException failure) {
         Throwable cause = ErrorMapping.cause(failure);
         boolean isExpected = isClosed || cause instanceof KafkaException || cause instanceof MigrationException;
         LOG.atLevel(isExpected ? Level.DEBUG : Level.ERROR).setCause(failure).log("A round of the standby has failed");
         String message = Objects.toString(cause.getMessage(), cause.toString()).replaceFirst("\\.?\\s*$", ".");
-        return cause instanceof MigrationException
-                ? message
-                : "A request to the other cluster or to this one has failed: " + message;
+        if (cause instanceof MigrationException) {
+            return message;
+        }
+        return "A request to " + receiver(step) + " has failed: " + message
+                + (cause instanceof AuthenticationException
+                        ? " If a login of the link has changed, run 'millrace standby create --from HOST:PORT' again. If the primary is lost, run 'millrace standby promote --force'."
+                        : "");
+    }
+
+    /** Knows the steps with which a round first uses each cluster, because those fail if it cannot be reached. */
+    private String receiver(Step step) {
+        return switch (step) {
+            case Step.Describe _ -> "the other cluster at " + link.primaryAddress();
+            case Step.ReadSavedCut _ -> "this cluster";
+            default -> "the other cluster or to this one";
+        };
     }
 
     private void logChange() {

@@ -132,18 +132,17 @@ public final class PairRules {
     public static Optional<MetadataCommand> promote(
             ClusterImage image, PromoteStandbyCall.Request request, long nowMs) {
         boolean detaches = request.isForced() && request.detaches();
-        StandbyLink link = (detaches ? StandbyMarks.linkOrFormer(image) : StandbyMarks.link(image))
+        StandbyLink stored = (detaches ? StandbyMarks.linkOrFormer(image) : StandbyMarks.link(image))
                 .orElseThrow(() -> new InvalidRequestException("This cluster is no standby"));
+        StandbyLink link = request.isForced() && !request.ownLogin().isEmpty()
+                ? stored.between(stored.primary(), request.ownLogin())
+                : stored;
         PairRole own = StandbyMarks.role(image, link.primaryId());
         if (StandbyMarks.link(image).isEmpty() || hasBegun(link, own)) {
-            return detaches
-                    ? Optional.of(change(
-                            image,
-                            link.primaryId(),
-                            StandbyMarks.link(image),
-                            List.of(),
-                            new PairRole(own.epoch(), Kind.DETACHED, Optional.empty())))
-                    : Optional.empty();
+            PairRole next = detaches ? new PairRole(own.epoch(), Kind.DETACHED, Optional.empty()) : own;
+            return Optional.of(change(
+                            image, link.primaryId(), StandbyMarks.link(image).map(_ -> link), List.of(), next))
+                    .filter(_ -> detaches || !link.equals(stored));
         }
         if (request.isForced()) {
             PairRole next = detaches

@@ -5,7 +5,8 @@ import java.util.function.Supplier;
 /** Copies the primary's schemas, and stops the copy of records that this cluster would decode with a wrong schema. */
 final class SchemaFollowing {
     private static final String CONFLICT =
-            "A schema id stands for different schemas in the two clusters, so the standby would misread further records.";
+            "The copy stopped when a schema id stood for different schemas in the two clusters. Its last records may have that id."
+                    + " After the conflict is resolved, delete the topic here to copy it again.";
 
     private SchemaFollowing() {}
 

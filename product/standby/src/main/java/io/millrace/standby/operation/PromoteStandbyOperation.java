@@ -12,6 +12,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.OperationType.Empty;
+import io.millrace.standby.link.LinkSettings;
 import io.millrace.standby.machine.PairRules;
 import io.millrace.standby.machine.StatusReport;
 import java.util.List;
@@ -38,8 +39,7 @@ public record PromoteStandbyOperation(MetadataLog metadata, Supplier<StandbyStat
 
     @Override
     public List<String> audited(Request request) {
-        return List.of((request.isForced() ? "forced promotion" : "planned promotion")
-                + (request.detaches() ? " out of the pair" : ""));
+        return List.of(request.toString());
     }
 
     /** Only the director knows whether a planned switch can begin. A forced promotion does not depend on its broker. */
@@ -57,6 +57,9 @@ public record PromoteStandbyOperation(MetadataLog metadata, Supplier<StandbyStat
     public CompletableFuture<Empty> run(OperationContext context, Request request) {
         ClusterImage image = CommandResults.latestImage(metadata).join();
         StatusReport.requirePossible(local.get(), request);
+        if (!request.ownLogin().isEmpty()) {
+            LinkSettings.check(request.ownLogin());
+        }
         return PairRules.promote(image, request, metadata.clock().millis())
                 .map(command -> context.submit(command)
                         .thenApply(_ ->

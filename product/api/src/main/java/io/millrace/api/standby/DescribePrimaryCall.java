@@ -21,9 +21,7 @@ public final class DescribePrimaryCall {
      * @param standbyId the id of the cluster that asks
      * @param withProgress whether the response says what this cluster has once copied from that one
      */
-    public record Request(boolean withDetails, String standbyId, boolean withProgress) {
-        public static final Request OF_COMMAND = new Request(true, "", false);
-    }
+    public record Request(boolean withDetails, String standbyId, boolean withProgress) {}
 
     /**
      * @param standbyOf the id of this cluster's own primary, or empty

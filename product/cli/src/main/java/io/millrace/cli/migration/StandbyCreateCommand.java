@@ -99,16 +99,11 @@ final class StandbyCreateCommand extends StandbySubcommand {
                 SourceClient.properties(from, fromConfig, "millrace-standby", client.timeoutMs());
         try (var primary = new ClusterAdmin(ofPrimary)) {
             Collection<Node> brokers = SourceClient.brokers(primary, from);
-            Primary described = primary.find(DescribePrimaryCall.TYPE, DescribePrimaryCall.Request.OF_COMMAND)
-                    .orElseThrow(
-                            () -> CliException.failed(
-                                    from
-                                            + " is Apache Kafka, or an older Millrace. Copy it with 'millrace migrate --from HOST:PORT'."));
-            topics.selection().select(described.topics().keySet());
-            Primary own = admin.call(DescribePrimaryCall.TYPE, DescribePrimaryCall.Request.OF_COMMAND);
-            requireDirection(own, described);
+            RewindPreview preview = compare(admin, primary);
+            Primary own = preview.own();
+            Primary described = preview.primary();
             if (rewinds && own.standbyOf().isEmpty()) {
-                takeFormerSelection(primary, own.clusterId(), omitted);
+                takeFormerSelection(described, omitted);
             }
             var here = new LinkProof.End(
                     admin,
@@ -128,11 +123,10 @@ final class StandbyCreateCommand extends StandbySubcommand {
                     keepMs,
                     rewinds,
                     StandbyLink.Phase.FOLLOWING);
-            StandbyStatus before = status(admin);
+            StandbyStatus before = preview.status();
             new OwnNames(admin, own, before, link).requireGroupsKept(primary);
             OwnNames.uncopiedGroups(primary, link).ifPresent(this::warn);
-            RewindPreview preview = compare(admin, primary, own.clusterId(), link.primaryId(), before);
-            Optional<SchemaMirror> schemas = checkSchemas(admin, primary, preview.own());
+            Optional<SchemaMirror> schemas = checkSchemas(admin, primary, own);
             if (rewinds) {
                 showRewind(admin, preview, link, omitted);
             }
@@ -145,7 +139,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
             schemas.ifPresent(SchemaMirror::separateIds);
             Settings settings =
                     admin.call(CreateStandbyCall.TYPE, new CreateStandbyCall.Request(link, List.of(), omitted));
-            tellAddresses(primary, preview.primary(), link.reversed(own.clusterId(), wayBack));
+            tellAddresses(primary, described, link.reversed(own.clusterId(), wayBack));
             OwnNames.writableTopics(own, before, settings).ifPresent(this::warn);
             PairedClients.introduce(admin, own.clusterId(), primary, link).forEach(this::warn);
             PairedClients.passwords(link, settings.included().isEmpty(), described.users())
@@ -163,15 +157,20 @@ final class StandbyCreateCommand extends StandbySubcommand {
         return ExitCode.DONE;
     }
 
-    /** Describes each cluster as the other one sees it, and refuses a primary that has lost a state that this cluster has copied. */
-    private RewindPreview compare(
-            ClusterAdmin admin, ClusterAdmin primary, String ownId, String primaryId, StandbyStatus status) {
+    /** Describes each cluster as the other one sees it, and refuses a primary that this cluster must not follow. */
+    private RewindPreview compare(ClusterAdmin admin, ClusterAdmin primary) {
+        String primaryId = AdminResponses.await(primary.describeCluster().clusterId());
         Primary own = admin.call(DescribePrimaryCall.TYPE, new DescribePrimaryCall.Request(true, primaryId, true));
-        Primary other = primary.call(DescribePrimaryCall.TYPE, new DescribePrimaryCall.Request(true, ownId, true));
+        Primary other = primary.find(
+                        DescribePrimaryCall.TYPE, new DescribePrimaryCall.Request(true, own.clusterId(), true))
+                .orElseThrow(() -> CliException.failed(from
+                        + " is Apache Kafka, or an older Millrace. Copy it with 'millrace migrate --from HOST:PORT'."));
+        topics.selection().select(other.topics().keySet());
+        requireDirection(own, other);
         if (other.isOlderThanCopyIn(own)) {
             throw CliException.failed("This cluster cannot follow " + from + ". " + StandbyStatus.LOST_HISTORY);
         }
-        return new RewindPreview(own, other, status);
+        return new RewindPreview(own, other, status(admin));
     }
 
     /** Refuses a primary that has other schemas under this cluster's ids. Returns empty if a running link compares them already. */
@@ -182,8 +181,8 @@ final class StandbyCreateCommand extends StandbySubcommand {
             return Optional.empty();
         }
         var schemas = new SchemaMirror(new ClusterRegistry(primary), new ClusterRegistry(admin), this::warn);
-        own.standing()
-                .ifPresent(_ -> schemas.check()); // brokers of version 1.2 would take a replaced version for a conflict
+        // Brokers of version 1.2 would take a replaced version for a conflict.
+        own.standing().ifPresent(_ -> schemas.check());
         return Optional.of(schemas);
     }
 
@@ -198,9 +197,8 @@ final class StandbyCreateCommand extends StandbySubcommand {
     }
 
     /** A former primary that has not been told of the promotion yet has no link from which omitted options could come. */
-    private void takeFormerSelection(ClusterAdmin promoted, String ownId, List<Setting> omitted) {
-        promoted.call(DescribePrimaryCall.TYPE, new DescribePrimaryCall.Request(false, ownId, false))
-                .standing()
+    private void takeFormerSelection(Primary promoted, List<Setting> omitted) {
+        promoted.standing()
                 .flatMap(DescribePrimaryCall.Standing::formerSelection)
                 .ifPresent(former -> {
                     topics.included.addAll(omitted.contains(Setting.INCLUDED) ? former.included() : List.of());

@@ -131,10 +131,7 @@ final class ModelSteps {
             case Step.ReadPolicies each -> with(ClusterPolicies.NONE, each.then());
             case Step.ReadQueues each -> with(queues(each.topics()), each.then());
             case Step.CopyPolicies each -> each.then();
-            case Step.CopySchemas each ->
-                pair.schemaConflict.isEmpty()
-                        ? with(copySchemas(), each.then())
-                        : with(pair.schemaConflict, each.ifConflict());
+            case Step.CopySchemas each -> copySchemas(each);
         };
     }
 
@@ -185,10 +182,13 @@ final class ModelSteps {
                         Optional.empty());
     }
 
-    private boolean copySchemas() {
+    private Supplier<Step> copySchemas(Step.CopySchemas step) {
+        if (!pair.schemaConflict.isEmpty()) {
+            return with(pair.schemaConflict, step.ifConflict());
+        }
         int before = own.disk.schemas;
         own.disk.schemas = Math.max(before, other().disk.schemas);
-        return own.disk.schemas != before;
+        return with(own.disk.schemas != before, step.then());
     }
 
     private long count(long known) {

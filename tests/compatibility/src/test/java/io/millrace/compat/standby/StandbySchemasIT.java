@@ -83,15 +83,11 @@ class StandbySchemasIT {
                             .assertSucceeded()
                             .out())
                     .contains("long");
-            assertThat(east.millrace("schema", "show", "--id", "1")
-                            .assertSucceeded()
-                            .out())
-                    .contains("string");
-            assertThat(west.millrace("schema", "show", "--id", "1")
-                            .assertSucceeded()
-                            .out())
-                    .as("the schema that the failover had lost")
-                    .contains("string");
+            for (Region region : List.of(east, west)) {
+                assertThat(region.millrace("schema", "show", "--id", "1").out())
+                        .as("the schema that the failover had lost")
+                        .contains("string");
+            }
         }
     }
 

@@ -60,6 +60,9 @@ public record StandbyStatus(
                     + " To keep the records, topics, users and ACLs of the standby, run 'millrace standby promote --force' on the standby."
                     + " To keep the primary's, save the standby with 'millrace backup PATH', start the standby's brokers with empty data directories, and set it up again.";
 
+    /** A problem has these words after the name of a cluster that runs, but does not let the link in. */
+    public static final String REFUSED_LOGIN = " refuses the login that the link has for it";
+
     public static final StandbyStatus NO_STANDBY = ofPrimary(new Peer(Peer.NONE, "", ""));
 
     /**

@@ -181,8 +181,10 @@ final class StandbyCreateCommand extends StandbySubcommand {
             return Optional.empty();
         }
         var schemas = new SchemaMirror(new ClusterRegistry(primary), new ClusterRegistry(admin), this::warn);
-        // Brokers of version 1.2 would take a replaced version for a conflict.
-        own.standing().ifPresent(_ -> schemas.check());
+        // Brokers of version 1.2 would take a version that a rewind replaces for a conflict.
+        if (own.standing().isPresent() || !rewinds) {
+            schemas.check();
+        }
         return Optional.of(schemas);
     }
 

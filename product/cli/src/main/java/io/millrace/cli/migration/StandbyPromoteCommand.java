@@ -157,7 +157,13 @@ final class StandbyPromoteCommand extends StandbySubcommand {
         Stream<String> ofTopics = status.topics().stream()
                 .filter(topic -> !topic.problem().isEmpty() && !topic.state().equals(StandbyStatus.DELETED))
                 .map(topic -> Table.printable(topic.name() + ": " + topic.problem()));
+        Stream<String> ofLogins = Stream.of(status.problem())
+                .filter(problem -> problem.contains(StandbyStatus.REFUSED_LOGIN))
+                .map(
+                        problem -> Table.printable(problem)
+                                + " Without its logins, the link cannot make the old primary read-only after a forced promotion.");
         return Stream.of(
+                        ofLogins,
                         ofTopics,
                         groupsBehind(status).stream(),
                         ownGroups(status.selection().excludedGroups().orElse(List.of())).stream())

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,7 +59,7 @@ class SchemaMirrorTest {
     }
 
     /** @param referenced the subject whose first version the schema uses, or empty */
-    private RegistryResponse register(String subject, int number, String referenced) {
+    private static ObjectNode body(String subject, int number, String referenced) {
         ObjectNode body = JSON.createObjectNode()
                 .put("schema", """
                 {"type": "record", "name": "%s", "fields": [{"name": "f%d", "type": ["null", "%s"], "default": null}]}\
@@ -70,6 +71,11 @@ class SchemaMirrorTest {
                     .put("subject", referenced)
                     .put("version", 1);
         }
+        return body;
+    }
+
+    private RegistryResponse register(String subject, int number, String referenced) {
+        ObjectNode body = body(subject, number, referenced);
         return send(primary, "POST", "/subjects/" + subject + "/versions?normalize=" + (number == 3), body.toString());
     }
 
@@ -273,7 +279,7 @@ class SchemaMirrorTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void conflictInARunningLinkIsNamedAlsoForASchemaWithReferences(boolean isDeletedInStandby) {
+    void idThatThePrimaryGivesToAnotherSchemaIsAConflictUntilItIsReplaced(boolean isDeletedInStandby) {
         assertThat(register("a", 1, "").status()).isEqualTo(200);
         assertThat(register("b", 1, "").status()).isEqualTo(200);
         SchemaMirror mirror = mirror();
@@ -295,6 +301,84 @@ class SchemaMirrorTest {
                 .isInstanceOfSatisfying(
                         MigrationException.class,
                         failure -> assertThat(SchemaMirror.isConflict(failure)).isTrue());
+        assertThat(mirror.copyChanges(true)).isTrue();
+        assertThat(meaning(2)).isEqualTo(meaning(primary, 2));
+    }
+
+    /** Imports into the primary: the same text with another GUID or other referenced schemas, another text, and a GUID that another id had. */
+    private void reuseId(Random random) {
+        int index = random.nextInt(SUBJECTS.size());
+        ObjectNode version = JSON.createObjectNode()
+                .put("subject", SUBJECTS.get(index))
+                .put("version", 1 + random.nextInt(2))
+                .put("id", 1 + random.nextInt(6));
+        version.setAll(body(
+                SUBJECTS.get(index),
+                random.nextInt(2),
+                index > 0 && random.nextBoolean() ? SUBJECTS.get(index - 1) : ""));
+        if (random.nextBoolean()) {
+            version.put("guid", new UUID(1, random.nextInt(3)).toString());
+        }
+        var _ = send(
+                primary, "POST", "/millrace/import?force=" + random.nextBoolean(), "{\"versions\":[" + version + "]}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void standbyFollowsImportsThatUseIdsAgain(long seed) {
+        var random = new Random(seed);
+        SchemaMirror mirror = mirror();
+        for (int round = 0; round < 100; round++) {
+            for (int count = random.nextInt(8); count > 0; count--) {
+                if (random.nextBoolean()) {
+                    reuseId(random);
+                } else {
+                    purge("/subjects/" + SUBJECTS.get(random.nextInt(SUBJECTS.size())));
+                }
+            }
+
+            var _ = mirror.copyChanges(true);
+
+            assertThat(view(standby)).as("round %d", round).isEqualTo(view(primary));
+            for (JsonNode version : get(standby, "/schemas?deleted=true")) {
+                int id = version.path("id").asInt();
+                if (send(primary, "GET", "/schemas/ids/" + id, "").status() == 200) {
+                    assertThat(meaning(id)).isEqualTo(meaning(primary, id));
+                }
+                assertThat(meaning(id)).isNotEmpty();
+            }
+            mirror().check();
+            if (random.nextInt(10) == 0) {
+                exchangeRoles();
+                mirror = mirror();
+                var _ = mirror.copyChanges(true);
+            }
+        }
+    }
+
+    @Test
+    void standbyDropsASchemaWithMovedReferencesWhoseIdThePrimaryHasUsedAgain() {
+        assertThat(register("a", 1, "").status()).isEqualTo(200);
+        assertThat(register("b", 1, "a").status()).isEqualTo(200);
+        assertThat(mirror().copyChanges()).isTrue();
+        purge("/subjects/b");
+        purge("/subjects/a");
+        assertThat(register("a", 2, "").status()).isEqualTo(200);
+        assertThat(mirror().copyChanges()).isTrue();
+        ObjectNode version =
+                body("b", 1, "a").put("subject", "b").put("version", 1).put("id", 2);
+        String page = "{\"versions\":[" + version + "]}";
+        assertThat(send(primary, "POST", "/millrace/import", page).status())
+                .as("the reference has another meaning")
+                .isEqualTo(409);
+        assertThat(send(primary, "POST", "/millrace/import?force=true", page).status())
+                .isEqualTo(200);
+        purge("/subjects/b");
+
+        assertThat(mirror().copyChanges(true)).isTrue();
+
+        assertThat(send(standby, "GET", "/schemas/ids/2", "").status()).isEqualTo(404);
+        assertThat(warnings.getLast()).contains("the id 2", "Restart");
     }
 
     @Test

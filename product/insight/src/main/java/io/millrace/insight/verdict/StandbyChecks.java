@@ -68,7 +68,12 @@ final class StandbyChecks {
                         (former + " does not copy everything. " + peer.problem()).strip(),
                         "Run 'millrace standby status' there.");
             case StandbyStatus.Peer.WAITING -> {
-                if (!peer.problem().isEmpty()) {
+                if (peer.problem().contains(StandbyStatus.REFUSED_LOGIN)) {
+                    diagnosis.error(
+                            "There may be two primaries, because this cluster cannot make the other one read-only. "
+                                    + peer.problem(),
+                            "Let clients use only one of them. If the other has taken records, add --rewind to that command.");
+                } else if (!peer.problem().isEmpty()) {
                     diagnosis.warning(
                             former + " cannot be reached, so it may take records. " + peer.problem(),
                             "Keep clients away from it. If it is gone for good, run 'millrace standby promote --force --detach' here.");

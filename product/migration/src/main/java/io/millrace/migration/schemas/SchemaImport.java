@@ -30,9 +30,8 @@ public final class SchemaImport {
     private static final String ADVICE =
             "Correct that and run the command again, or leave the schemas out with --no-schemas.";
     private static final String STANDBY_ADVICE =
-            "A standby never gives an id to another schema, because records and clients keep ids. If that is the conflict, and no record needs these schemas, "
-                    + "delete the versions with that id permanently in both clusters. Otherwise back up the standby, start it with empty data directories, "
-                    + "and make it the standby again.";
+            "If an id has two meanings, this cluster would misread copied records. If no record needs its own schema, delete that permanently here. "
+                    + "If that is not enough, back up this cluster, start it with empty data directories, and make it the standby again.";
     private static final JsonMapper JSON = new JsonMapper();
 
     /** The source may have assigned further ids after it was last read, and clients and other systems still have them. */
@@ -98,7 +97,7 @@ public final class SchemaImport {
     }
 
     void check(String page) {
-        send(true, independentPart(parse(page)));
+        send("dryRun=true", independentPart(parse(page)));
     }
 
     /** Leaves out the versions that need an earlier page, which a dry run has not imported. */
@@ -141,14 +140,18 @@ public final class SchemaImport {
     }
 
     void add(ObjectNode page) {
-        added += write(page).path("imported").asLong();
+        added += write(page, false).path("imported").asLong();
         for (JsonNode entry : page.path("versions")) {
             versions.put(Version.of(entry), entry.path("deleted").asBoolean());
         }
     }
 
-    /** Imports a page without remembering its versions, and returns the response. */
-    JsonNode write(ObjectNode page) {
+    /**
+     * Imports a page without remembering its versions, and returns the response.
+     *
+     * @param force whether an id can get another schema
+     */
+    JsonNode write(ObjectNode page, boolean force) {
         int highestId = Math.max(
                 page.path("highestId").asInt(),
                 page.path("versions")
@@ -161,7 +164,7 @@ public final class SchemaImport {
                     "highestId",
                     highestId + skippedIds()); // in the same write, so that an interruption cannot separate them
         }
-        JsonNode result = send(false, page);
+        JsonNode result = send("force=" + force, page);
         result.path("warnings").forEach(warning -> warnings.accept(warning.asText()));
         return result;
     }
@@ -184,8 +187,9 @@ public final class SchemaImport {
         }
     }
 
-    private JsonNode send(boolean isDryRun, ObjectNode page) {
-        String query = "?dryRun=" + isDryRun
+    private JsonNode send(String option, ObjectNode page) {
+        String query = '?'
+                + option
                 + switch (purpose) {
                     case RESTORE_TOPICS -> "&keepExisting=true";
                     case STANDBY -> '&' + RegistryRequest.AS_STANDBY + "=true";

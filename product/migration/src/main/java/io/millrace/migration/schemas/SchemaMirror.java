@@ -88,9 +88,11 @@ public final class SchemaMirror {
      */
     public void separateIds() {
         try {
-            write(ImportPages.reserving(source.send(RegistryRequest.get("/millrace/export"))
-                    .path("highestId")
-                    .asInt()));
+            write(
+                    ImportPages.reserving(source.send(RegistryRequest.get("/millrace/export"))
+                            .path("highestId")
+                            .asInt()),
+                    false);
         } catch (IOException e) {
             throw RegistryUnavailableException.orRefusal(
                     "read the schemas of the primary", e, "Run 'millrace doctor' there.");
@@ -104,9 +106,15 @@ public final class SchemaMirror {
                 && error.errorCode() == RegistryErrorException.IMPORT_CONFLICT;
     }
 
-    /** Returns whether there was a change to copy. */
+    /** Returns whether there was a change to copy. Refuses a {@link #isConflict conflict}. */
     public boolean copyChanges() {
-        Optional<RegistryExport<List<Entry>>> export = read(source, PRIMARY, copiedRevision, this::copy);
+        return copyChanges(false);
+    }
+
+    /** @param replaces whether the primary's schema replaces another one under the same id */
+    public boolean copyChanges(boolean replaces) {
+        Optional<RegistryExport<List<Entry>>> export =
+                read(source, PRIMARY, copiedRevision, page -> copy(page, replaces));
         export.ifPresent(copied -> {
             Set<Entry> wanted = new HashSet<>();
             copied.pages().forEach(wanted::addAll);
@@ -118,15 +126,15 @@ public final class SchemaMirror {
         return export.isPresent();
     }
 
-    private List<Entry> copy(String text) {
+    private List<Entry> copy(String text, boolean replaces) {
         ObjectNode page = target.parse(text);
-        write(page);
+        write(page, replaces);
         return entries(page);
     }
 
-    private void write(ObjectNode pageOfPrimary) {
+    private void write(ObjectNode pageOfPrimary, boolean replaces) {
         highestIdOfPrimary = pageOfPrimary.path("highestId").asInt(highestIdOfPrimary);
-        highestUsedId = target.write(pageOfPrimary)
+        highestUsedId = target.write(pageOfPrimary, replaces)
                 .path(RegistryRequest.HIGHEST_USED_ID)
                 .asInt();
     }
@@ -165,7 +173,7 @@ public final class SchemaMirror {
                 others.stream().filter(entry -> !entry.isDeleted()).toList(), REMOVALS_PER_PAGE)) {
             ObjectNode page = JsonNodeFactory.instance.objectNode();
             part.forEach(entry -> page.withArrayProperty(entry.removalList()).add(entry.removal()));
-            var _ = target.write(page);
+            var _ = target.write(page, false);
         }
     }
 
@@ -173,7 +181,8 @@ public final class SchemaMirror {
     private void reserveInPrimary() {
         try {
             if (highestUsedId > highestIdOfPrimary) {
-                var _ = target.write(ImportPages.reserving(highestUsedId)); // first, so that this cluster stays ahead
+                // This cluster comes first, so that it stays ahead.
+                var _ = target.write(ImportPages.reserving(highestUsedId), false);
                 var _ = source.send(new RegistryRequest(
                         "POST",
                         "/millrace/import",

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +46,8 @@ record ImportRoute(Parsers parsers) {
             boolean force,
             Optional<Mirror> mirror) {}
 
-    /** The page of a standby's primary replaces what differs here. The lists have the subjects whose settings the primary lacks. */
-    private record Mirror(List<String> removedConfigs, List<String> removedModes) {}
+    /** The page of a standby's primary replaces what differs here, and with {@code force} also the schemas of ids. Two lists have the subjects whose settings the primary lacks. */
+    private record Mirror(List<String> removedConfigs, List<String> removedModes, List<RetiredId> retired) {}
 
     private record Outcome(int imported, int existing, List<String> warnings) {}
 
@@ -73,17 +74,20 @@ record ImportRoute(Parsers parsers) {
         boolean force = call.target().flag("force");
         Optional<Mirror> mirror = Optional.of(call.target())
                 .filter(target -> target.flag(RegistryRequest.AS_STANDBY))
-                .map(_ -> new Mirror(scopes(body, "removedConfigs"), scopes(body, "removedModes")));
+                .map(_ -> new Mirror(
+                        scopes(body, "removedConfigs"),
+                        scopes(body, "removedModes"),
+                        entries(body, RegistryExport.RETIRED).stream()
+                                .map(ImportRoute::retired)
+                                .toList()));
         List<ImportedVersion> versions = new ArrayList<>();
         Changes trial = new Changes(call.state(), 0);
         for (JsonFields fields : entries(body, "versions")) {
             ImportedVersion version = version(call, trial.state(), fields, warnings);
             var _ = makeRoom(trial, version, mirror);
-            var _ = add(trial, version, force, mirror);
+            var _ = add(trial, version, force, mirror, _ -> {});
             versions.add(version);
         }
-        mirror.ifPresent(_ -> entries(body, RegistryExport.RETIRED)
-                .forEach(fields -> retired(fields).requireNoOtherSchema(call.state())));
         Map<String, SubjectConfig> configs = new LinkedHashMap<>();
         for (JsonFields fields : entries(body, "configs")) {
             List<String> unsupported = SettingRoutes.unsupportedFields(fields);
@@ -112,8 +116,12 @@ record ImportRoute(Parsers parsers) {
     }
 
     private static SubjectVersion add(
-            Changes changes, ImportedVersion version, boolean force, Optional<Mirror> mirror) {
-        return mirror.isPresent() ? version.applyInStandby(changes) : version.apply(changes, force);
+            Changes changes,
+            ImportedVersion version,
+            boolean force,
+            Optional<Mirror> mirror,
+            Consumer<String> warnings) {
+        return mirror.isPresent() ? version.applyInStandby(changes, force, warnings) : version.apply(changes, force);
     }
 
     private static Optional<String> makeRoom(Changes changes, ImportedVersion version, Optional<Mirror> mirror) {
@@ -185,12 +193,16 @@ record ImportRoute(Parsers parsers) {
         for (ImportedVersion version : page.versions()) {
             makeRoom(changes, version, page.mirror()).ifPresent(warnings::add);
             RegistryState before = changes.state();
-            SubjectVersion here = add(changes, version, page.force(), page.mirror());
+            SubjectVersion here = add(changes, version, page.force(), page.mirror(), warnings::add);
             imported += before.subject(here.subject()).versions().containsKey(here.version()) ? 0 : 1;
             if (here.deleted() && !version.version().deleted()) {
                 warnings.add("The registry keeps " + here.label() + " soft-deleted.");
             }
         }
+        page.mirror()
+                .map(Mirror::retired)
+                .orElse(List.of())
+                .forEach(id -> id.applyInStandby(changes, page.force(), warnings::add));
         page.mirror()
                 .ifPresentOrElse(
                         mirror -> replaceSettings(changes, page, mirror), () -> addSettings(changes, page, warnings));

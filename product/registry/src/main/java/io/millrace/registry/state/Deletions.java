@@ -110,15 +110,13 @@ public final class Deletions {
         }
     }
 
-    private static void retireIfUnused(Changes changes, StoredSchema schema) {
+    static void retireIfUnused(Changes changes, StoredSchema schema) {
         if (!changes.state().isUsed(schema)) {
             TreePMap<Integer, UUID> retired = changes.state().schemaIndex().retired();
             if (retired.size() >= RETIRED_MAX) {
                 changes.add(new SchemaRemoved(retired.firstKey()));
             }
-            SchemaContent content = schema.content();
-            changes.add(new SchemaRetired(
-                    schema.id(), Mirroring.hasMoved(content) ? schema.guid() : content.fingerprint()));
+            changes.add(new SchemaRetired(schema.id(), RetiredId.markOf(schema)));
         }
     }
 

@@ -2,8 +2,11 @@ package io.millrace.registry.state;
 
 import io.millrace.registry.state.RegistryRecord.SchemaAdded;
 import io.millrace.registry.state.RegistryRecord.VersionSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,12 +64,19 @@ public record ImportedVersion(
         return added;
     }
 
-    /** The same in a standby. Either cluster of a pair can have moved the references of a schema that the other has, or has deleted. */
-    public SubjectVersion applyInStandby(Changes changes) {
+    /**
+     * The same in a standby, in which the references of a schema can have moved.
+     *
+     * @param replaces whether the schemas that have this id or GUID with another meaning are deleted permanently, as the primary has done
+     * @param warnings gets a sentence for each of those
+     */
+    public SubjectVersion applyInStandby(Changes changes, boolean replaces, Consumer<String> warnings) {
         takeReferences(changes);
-        SchemaContent wanted = content;
+        if (replaces) {
+            contradicting(changes.state()).forEach(id -> Mirroring.drop(changes, id, warnings));
+        }
         try {
-            return apply(changes, wanted != null && Mirroring.hasMoved(wanted));
+            return apply(changes, replaces);
         } catch (RegistryException e) {
             // The advice for other imports does not fit a standby.
             throw e.error() != ErrorCode.IMPORT_CONFLICT
@@ -74,9 +84,25 @@ public record ImportedVersion(
                     : new RegistryException(
                             e.error(),
                             "The primary has the id " + version.id() + " for " + version.label()
-                                    + ", but the id belongs to another schema here, or did so before a permanent deletion.",
+                                    + ", but that id or its GUID belongs to another schema here, or did so before a permanent deletion.",
                             e);
         }
+    }
+
+    private List<Integer> contradicting(RegistryState state) {
+        SchemaContent wanted = content;
+        UUID wantedGuid = guid;
+        if (wanted == null || wantedGuid == null) {
+            return List.of();
+        }
+        return Stream.concat(
+                        state.schema(version.id()).stream()
+                                .filter(known -> !known.content().isSameAs(wanted)
+                                        || !known.guid().equals(wantedGuid)),
+                        state.schemasWithGuid(wantedGuid)
+                                .filter(other -> !mayShareGuid(state, other.content(), wanted)))
+                .map(StoredSchema::id)
+                .toList();
     }
 
     /** A standby has moved the references of a schema that its primary has deleted, and then restored from a backup. */

@@ -6,10 +6,13 @@ import io.millrace.registry.state.RegistryRecord.ModeSet;
 import io.millrace.registry.state.RegistryRecord.SchemaAdded;
 import io.millrace.registry.state.RegistryRecord.VersionRemoved;
 import io.millrace.registry.state.RegistryRecord.VersionSet;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Lets the registry of a standby give way to its primary's, in any mode. Schemas stay readable by their ids, because the standby keeps deleted records for a time. */
@@ -39,10 +42,27 @@ public final class Mirroring {
                 && subject.oldestFirst(true).allMatch(version -> version.equals(aside(version)));
     }
 
-    /** Whether a schema refers to a version that was put aside. It had another fingerprint before that. */
-    static boolean hasMoved(SchemaContent content) {
-        return content.references().stream()
-                .anyMatch(reference -> reference.subject().endsWith(ASIDE));
+    /** Deletes a schema permanently, because the primary has done so and has used its id or GUID again. The schemas that refer to it go first. */
+    static void drop(Changes changes, int id, Consumer<String> warnings) {
+        Deque<Integer> waiting = new ArrayDeque<>(List.of(id));
+        while (!waiting.isEmpty()) {
+            RegistryState state = changes.state();
+            List<SubjectVersion> versions =
+                    state.versionsWithId(waiting.getFirst(), "").toList();
+            Optional<SubjectVersion> referrer =
+                    versions.stream().flatMap(state::referrers).findFirst();
+            if (referrer.isPresent()) {
+                waiting.addFirst(referrer.get().id());
+            } else {
+                versions.forEach(version -> changes.add(new VersionRemoved(version.subject(), version.version())));
+                state.schema(waiting.removeFirst()).ifPresent(schema -> {
+                    Deletions.retireIfUnused(changes, schema);
+                    warnings.accept(
+                            "The primary has imported another schema under the id or GUID of a deleted one, so this cluster has deleted the schema with the id "
+                                    + schema.id() + " too. Restart its brokers and clients, which cache ids.");
+                });
+            }
+        }
     }
 
     /**

@@ -11,7 +11,7 @@ import org.pcollections.TreePSet;
 /**
  * The schemas by id, GUID, fingerprint and reference. The indexes are sorted sets, which need less heap than maps of sets.
  *
- * @param retired the fingerprints of permanently deleted schemas, by id. The GUID instead for one whose references have moved
+ * @param retired the marks of permanently deleted schemas, by id. See {@link RetiredId}
  * @param hashes the GUID and both fingerprints of each schema
  */
 record SchemaIndex(

@@ -8,6 +8,8 @@ import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.migration.MigrationException;
 import io.millrace.protocol.ErrorMapping;
+import io.millrace.standby.link.LinkLogins;
+import io.millrace.standby.link.LinkSettings;
 import io.millrace.standby.machine.Findings;
 import io.millrace.standby.machine.Moment;
 import io.millrace.standby.machine.StandbyStateMachine;
@@ -15,11 +17,12 @@ import io.millrace.standby.machine.StatusReport;
 import io.millrace.standby.machine.Step;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.AuthenticationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -27,6 +30,10 @@ import org.slf4j.event.Level;
 /** Runs the rounds of a {@link StandbyStateMachine} on a thread of its own, and keeps their findings. Safe for any thread. */
 public final class Director implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Director.class);
+    private static final long LOGINS_INTERVAL_MS = 30_000;
+    private static final String THIS_CLUSTER = "This cluster";
+    private static final String LOGIN_ADVICE =
+            " To give the link its present logins, run 'millrace standby create --from HOST:PORT' on the cluster that is to be the standby.";
 
     private final StandbyLink link;
     private final MetadataLog metadata;
@@ -38,6 +45,7 @@ public final class Director implements AutoCloseable {
     // used by the thread
     private final StandbyStateMachine machine;
     private String logged = "";
+    private long loginsDueMs = Long.MIN_VALUE;
 
     /** @param link see {@link StandbyMarks#linkOrFormer} */
     public Director(
@@ -87,6 +95,9 @@ public final class Director implements AutoCloseable {
     private Step advance(StepExecutor steps, Step step) {
         try {
             if (step instanceof Step.End end) {
+                if (end.problem().isEmpty() && !end.equals(Step.End.AGAIN)) {
+                    testLoginsIfDue();
+                }
                 logChange();
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(end.pauseMs()));
                 return machine.begin(now(metadata));
@@ -107,19 +118,42 @@ public final class Director implements AutoCloseable {
         if (cause instanceof MigrationException) {
             return message;
         }
-        return "A request to " + receiver(step) + " has failed: " + message
-                + (cause instanceof AuthenticationException
-                        ? " If a login of the link has changed, run 'millrace standby create --from HOST:PORT' again. If the primary is lost, run 'millrace standby promote --force'."
-                        : "");
+        // A round first uses each cluster with one of these steps, so they fail if it cannot be reached.
+        return switch (step) {
+            case Step.Describe _ -> describe(otherCluster(), link.primary(), failure, message);
+            case Step.ReadSavedCut _ -> describe(THIS_CLUSTER, link.own(), failure, message);
+            default -> "A request to the other cluster or to this one has failed: " + message;
+        };
     }
 
-    /** Knows the steps with which a round first uses each cluster, because those fail if it cannot be reached. */
-    private String receiver(Step step) {
-        return switch (step) {
-            case Step.Describe _ -> "the other cluster at " + link.primaryAddress();
-            case Step.ReadSavedCut _ -> "this cluster";
-            default -> "the other cluster or to this one";
-        };
+    private static String describe(String cluster, Map<String, String> settings, Throwable failure, String message) {
+        return LinkLogins.refusal(cluster, settings, failure)
+                .map(refusal -> refusal + LOGIN_ADVICE)
+                .orElseGet(() -> cluster + " has not answered a request of the link: " + message);
+    }
+
+    private String otherCluster() {
+        return "The other cluster at " + link.primaryAddress();
+    }
+
+    /** After a failover, a link whose logins no longer work could not make the former primary read-only. The copy goes on meanwhile. */
+    private void testLoginsIfDue() {
+        Moment now = now(metadata);
+        if (now.steadyMs() >= loginsDueMs
+                && StandbyMarks.link(now.image()).equals(Optional.of(link.in(StandbyLink.Phase.FOLLOWING)))) {
+            loginsDueMs = now.steadyMs() + LOGINS_INTERVAL_MS;
+            machine.foundLogins(refusal(otherCluster(), link.primary())
+                    .or(() -> refusal(THIS_CLUSTER, LinkSettings.own(now.image(), link)))
+                    .map(refusal -> refusal + " The copy ends when its open connections do." + LOGIN_ADVICE)
+                    .orElse(""));
+        }
+    }
+
+    private static Optional<String> refusal(String cluster, Map<String, String> settings) {
+        return settings.getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "PLAINTEXT")
+                        .equals("PLAINTEXT")
+                ? Optional.empty()
+                : LinkLogins.refusal(cluster, settings);
     }
 
     private void logChange() {

@@ -81,7 +81,7 @@ final class StepExecutor {
 
     private Supplier<Step> copySchemas(Step.CopySchemas step) {
         try {
-            return with(topics.copySchemas(), step.then());
+            return with(topics.copySchemas(step.replaces()), step.then());
         } catch (MigrationException e) {
             if (!SchemaMirror.isConflict(e)) {
                 throw e;

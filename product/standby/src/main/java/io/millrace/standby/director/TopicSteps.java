@@ -166,7 +166,7 @@ final class TopicSteps {
     }
 
     /** Returns whether there was a change to copy. */
-    boolean copySchemas() {
-        return schemas.get().copyChanges();
+    boolean copySchemas(boolean replaces) {
+        return schemas.get().copyChanges(replaces);
     }
 }

@@ -48,6 +48,9 @@ public final class Findings {
     /** Of the last round, or empty. */
     String failure = "";
 
+    /** See {@link StandbyStateMachine#foundLogins}. */
+    String refusedLogin = "";
+
     boolean hasSucceeded;
 
     /** The end of the last round without a failure, or the start of the machine, by the monotonic clock. */
@@ -101,6 +104,7 @@ public final class Findings {
         copy.peerProblem = peerProblem;
         copy.unstored = unstored;
         copy.failure = failure;
+        copy.refusedLogin = refusedLogin;
         copy.hasSucceeded = hasSucceeded;
         copy.activeMs = activeMs;
         return copy;

@@ -110,7 +110,12 @@ final class Following {
      * written again.
      */
     private Step stopCopies(Supplier<Step> then) {
-        return at.store(StoredRows.stopAll(at.image(), UNKNOWN_HISTORY), then);
+        return at.store(
+                CopyQueries.partitions(CopyQueries.marked(at.image(), CopyMark::isCopy)).stream()
+                        .filter(partition -> !at.image().state().has(StateParts.COPY_STOPS, partition))
+                        .<StateChange<?, ?>>map(partition -> StateParts.COPY_STOPS.set(partition, UNKNOWN_HISTORY))
+                        .toList(),
+                then);
     }
 
     /** Older disks of this cluster can have a writable topic that the primary has since copied, and was promoted from. */

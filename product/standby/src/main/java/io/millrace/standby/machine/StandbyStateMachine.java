@@ -91,6 +91,11 @@ public final class StandbyStateMachine {
         return resume(now, () -> Step.End.blocked(problem));
     }
 
+    /** @param refusal sentences if a cluster refuses new connections of the link, or empty text */
+    public void foundLogins(String refusal) {
+        at.found.refusedLogin = refusal;
+    }
+
     /** Returns a copy, for {@link StatusReport}. */
     public Findings findings() {
         return at.found.copy();

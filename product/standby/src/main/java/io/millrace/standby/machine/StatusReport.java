@@ -115,6 +115,13 @@ public final class StatusReport {
 
     /** Returns the failure that has lasted long enough to be shown, or empty text. */
     public static String failure(Moment now, Findings found) {
+        String ofRounds = failureOfRounds(now, found);
+        return ofRounds.contains(StandbyStatus.REFUSED_LOGIN)
+                ? ofRounds
+                : (ofRounds + ' ' + found.refusedLogin).strip();
+    }
+
+    private static String failureOfRounds(Moment now, Findings found) {
         if (!found.failure.isEmpty() && now.steadyMs() - found.succeededMs > PATIENCE_MS) {
             return found.failure;
         }

@@ -157,8 +157,10 @@ public sealed interface Step {
     record CopyPolicies(ClusterPolicies wanted, ClusterPolicies replaced, Supplier<Step> then) implements Step {}
 
     /**
+     * @param replaces whether the primary's schema replaces another one under the same id
      * @param then gets whether the primary had changed its schemas
      * @param ifConflict gets a sentence if an id stands for different schemas in the two clusters
      */
-    record CopySchemas(Function<Boolean, Step> then, Function<String, Step> ifConflict) implements Step {}
+    record CopySchemas(boolean replaces, Function<Boolean, Step> then, Function<String, Step> ifConflict)
+            implements Step {}
 }

@@ -4,7 +4,6 @@ import com.google.common.collect.Sets;
 import io.millrace.api.standby.StandbyStatus;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.StateParts;
-import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.CopyRow;
 import io.millrace.metadata.state.StateChange;
 import java.util.ArrayList;
@@ -40,14 +39,6 @@ final class StoredRows {
                                     .orElseThrow()));
         }
         return notes;
-    }
-
-    /** Returns the changes that give each copy a lasting stop, unless it has one. */
-    static List<StateChange<?, ?>> stopAll(ClusterImage image, String reason) {
-        return CopyQueries.partitions(CopyQueries.marked(image, CopyMark::isCopy)).stream()
-                .filter(partition -> !image.state().has(StateParts.COPY_STOPS, partition))
-                .<StateChange<?, ?>>map(partition -> StateParts.COPY_STOPS.set(partition, reason))
-                .toList();
     }
 
     static List<StateChange<?, ?>> changes(ClusterImage image, Map<String, TopicNote> notes) {

@@ -183,9 +183,10 @@ final class ModelSteps {
     }
 
     private Supplier<Step> copySchemas(Step.CopySchemas step) {
-        if (!pair.schemaConflict.isEmpty()) {
-            return with(pair.schemaConflict, step.ifConflict());
+        if (pair.hasSchemaConflict && !step.replaces()) {
+            return with("An id has two meanings.", step.ifConflict());
         }
+        pair.hasSchemaConflict = false;
         int before = own.disk.schemas;
         own.disk.schemas = Math.max(before, other().disk.schemas);
         return with(own.disk.schemas != before, step.then());

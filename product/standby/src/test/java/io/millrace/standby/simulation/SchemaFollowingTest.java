@@ -2,28 +2,39 @@ package io.millrace.standby.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.standby.StandbyStatus;
 import io.millrace.standby.machine.Step;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The standby has the schemas of the records that it copies. */
 class SchemaFollowingTest extends PairCase {
     @Test
-    void conflictStopsAllCopiesAndLetsNoneBegin() {
+    void primaryDecidesWhatAnIdMeans() {
         run(west);
-        pair.schemaConflict = "The id 7 has two meanings.";
-        run(west);
-
-        east.createTopic("later", 1, Map.of());
+        pair.hasSchemaConflict = true;
         assertThat(east.write(ORDERS, ModelLog.NO_TRANSACTION)).isTrue();
+
         run(west);
 
-        assertThat(west.log(ORDERS).end()).isEqualTo(1);
-        assertThat(west.image().topic("later")).isEmpty();
-        assertThat(west.director.status().problem()).isEqualTo(pair.schemaConflict);
-        assertThat(west.director.status().stoppedTopics())
-                .singleElement()
-                .satisfies(topic -> assertThat(topic.problem()).contains("different schemas"));
+        assertThat(pair.hasSchemaConflict).isFalse();
+        assertThat(west.log(ORDERS).end()).isEqualTo(2);
+        assertThat(west.director.status().problem()).isEmpty();
+    }
+
+    @Test
+    void olderDisksThatStartDuringARoundReplaceNoSchema() {
+        run(west);
+        ModelDisk older = east.disk.copy();
+        east.disk.schemas++;
+        run(west);
+        runUntil(Step.CopySchemas.class::isInstance);
+
+        pair.startFromOlderDisks(east, older);
+        pair.hasSchemaConflict = true;
+        run(west);
+
+        assertThat(pair.hasSchemaConflict).isTrue();
+        assertThat(west.director.status().problem()).isEqualTo(StandbyStatus.LOST_HISTORY);
     }
 
     @Test

@@ -26,8 +26,8 @@ final class SimulatedPair {
     final ModelCluster east;
     final ModelCluster west;
     final PairChecks checks;
-    /** The message with which each copy of the schemas fails, or empty. */
-    String schemaConflict = "";
+    /** Whether an id has two meanings, until the standby replaces its schema. */
+    boolean hasSchemaConflict;
 
     long nowMs = 1_000_000;
     boolean isLinkCut;

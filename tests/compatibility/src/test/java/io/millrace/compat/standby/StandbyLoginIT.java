@@ -12,9 +12,41 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The login that a link has for its standby stops working. */
+/** A login of the link stops working. */
 @DisabledIf("io.millrace.compat.BrokerUnderTest#isApacheKafka")
 class StandbyLoginIT {
+    @Test
+    void staleLoginForThePrimaryIsReportedBeforeAndAfterAFailover(@TempDir Path files) {
+        var cluster = StartedCluster.start(
+                "stale-primary", 1, Map.of("listener.security.protocol.map", "PLAINTEXT:SASL_SSL"));
+        try (var primary =
+                        new Region(cluster, Optional.of(cluster.broker(0).home().resolve("data/client.properties")));
+                var standby = Region.single("stale-standby")) {
+            standby.cluster().broker(0).expectFailures("clientId=millrace-standby.* failed authentication");
+            primary.millrace("topic", "create", "orders").assertSucceeded();
+            standby.follow(primary, "--topic", "orders");
+            standby.awaitCut();
+
+            primary.millrace(
+                            "user",
+                            "create",
+                            "admin",
+                            "--replace",
+                            "--random-password",
+                            "--write-client-config",
+                            files.resolve("second.properties").toString())
+                    .assertSucceeded();
+
+            standby.awaitStatus("refuses the login that the link has for it, that of admin");
+            assertThat(standby.millrace("standby", "promote", "--force")
+                            .assertSucceeded()
+                            .err())
+                    .contains("cannot make the old primary read-only");
+            standby.awaitStatus("refuses the login");
+            assertThat(standby.millrace("doctor").assertFailed().out()).contains("There may be two primaries");
+        }
+    }
+
     @Test
     void forcedPromotionUsesTheLoginOfItsCommandAfterAChangeOfThePassword(@TempDir Path files) throws IOException {
         var cluster = StartedCluster.start(

@@ -152,8 +152,7 @@ class StandbySchemasIT {
                                     .toString())
                     .assertSucceeded();
 
-            assertThat(west.refusalToFollow(east))
-                    .contains("the id belongs to another schema", "empty data directories");
+            assertThat(west.refusalToFollow(east)).contains("belongs to another schema", "empty data directories");
             assertThat(west.status().path("state").asText()).isEqualTo("none");
         }
     }

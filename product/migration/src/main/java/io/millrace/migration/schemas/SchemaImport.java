@@ -30,8 +30,8 @@ public final class SchemaImport {
     private static final String ADVICE =
             "Correct that and run the command again, or leave the schemas out with --no-schemas.";
     private static final String STANDBY_ADVICE =
-            "If an id has two meanings, this cluster would misread copied records. If no record needs its own schema, delete that permanently here. "
-                    + "If that is not enough, back up this cluster, start it with empty data directories, and make it the standby again.";
+            "If an id has two meanings, this cluster would misread copied records. Back it up, start it with empty data directories, and make it the standby again. "
+                    + "A cluster that was never part of this pair can instead delete its own schema permanently, if no record needs it.";
     private static final JsonMapper JSON = new JsonMapper();
 
     /** The source may have assigned further ids after it was last read, and clients and other systems still have them. */
@@ -199,7 +199,7 @@ public final class SchemaImport {
             return target.send(new RegistryRequest("POST", "/millrace/import" + query, page.toString()));
         } catch (IOException e) {
             throw RegistryUnavailableException.orRefusal(
-                    "copy the schemas to the target",
+                    "copy the schemas to the " + (purpose == Purpose.STANDBY ? "standby" : "target"),
                     e,
                     switch (purpose) {
                         case STANDBY -> STANDBY_ADVICE;

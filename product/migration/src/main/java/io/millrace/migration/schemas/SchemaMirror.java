@@ -87,17 +87,23 @@ public final class SchemaMirror {
      * that: the primary at any time, and the standby after a forced promotion.
      */
     public void separateIds() {
+        write(ImportPages.reserving(firstPage().path("highestId").asInt()), false);
+        reserveInPrimary();
+    }
+
+    /** Whether {@link #copyChanges} would find a change. Changes nothing. */
+    public boolean hasChanges() {
+        return firstPage().path("revision").asLong() != copiedRevision;
+    }
+
+    /** Has only the revision if that is copied already. */
+    private JsonNode firstPage() {
         try {
-            write(
-                    ImportPages.reserving(source.send(RegistryRequest.get("/millrace/export"))
-                            .path("highestId")
-                            .asInt()),
-                    false);
+            return source.send(RegistryRequest.get("/millrace/export?known=" + copiedRevision));
         } catch (IOException e) {
             throw RegistryUnavailableException.orRefusal(
                     "read the schemas of the primary", e, "Run 'millrace doctor' there.");
         }
-        reserveInPrimary();
     }
 
     /** Whether a failure of {@link #copyChanges} means that an id stands for different schemas in the two clusters. */

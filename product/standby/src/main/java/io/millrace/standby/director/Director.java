@@ -31,9 +31,9 @@ import org.slf4j.event.Level;
 public final class Director implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Director.class);
     private static final long LOGINS_INTERVAL_MS = 30_000;
-    private static final String THIS_CLUSTER = "This cluster";
+    private static final String STANDBY = "The standby";
     private static final String LOGIN_ADVICE =
-            " To give the link its present logins, run 'millrace standby create --from HOST:PORT' on the cluster that is to be the standby.";
+            " To give the link its present logins, run 'millrace standby create --from HOST:PORT --from-config FILE' on the cluster that is to be the standby.";
 
     private final StandbyLink link;
     private final MetadataLog metadata;
@@ -121,7 +121,7 @@ public final class Director implements AutoCloseable {
         // A round first uses each cluster with one of these steps, so they fail if it cannot be reached.
         return switch (step) {
             case Step.Describe _ -> describe(otherCluster(), link.primary(), failure, message);
-            case Step.ReadSavedCut _ -> describe(THIS_CLUSTER, link.own(), failure, message);
+            case Step.ReadSavedCut _ -> describe(STANDBY, link.own(), failure, message);
             default -> "A request to the other cluster or to this one has failed: " + message;
         };
     }
@@ -143,7 +143,7 @@ public final class Director implements AutoCloseable {
                 && StandbyMarks.link(now.image()).equals(Optional.of(link.in(StandbyLink.Phase.FOLLOWING)))) {
             loginsDueMs = now.steadyMs() + LOGINS_INTERVAL_MS;
             machine.foundLogins(refusal(otherCluster(), link.primary())
-                    .or(() -> refusal(THIS_CLUSTER, LinkSettings.own(now.image(), link)))
+                    .or(() -> refusal(STANDBY, LinkSettings.own(now.image(), link)))
                     .map(refusal -> refusal + " The copy ends when its open connections do." + LOGIN_ADVICE)
                     .orElse(""));
         }

@@ -165,6 +165,10 @@ final class TopicSteps {
         }
     }
 
+    boolean hasSchemaChange() {
+        return schemas.get().hasChanges();
+    }
+
     /** Returns whether there was a change to copy. */
     boolean copySchemas(boolean replaces) {
         return schemas.get().copyChanges(replaces);

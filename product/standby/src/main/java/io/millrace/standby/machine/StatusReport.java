@@ -143,7 +143,9 @@ public final class StatusReport {
 
     private static List<Refusal> refusalsOfSwitch(Findings found, boolean hasProblem, long lagMs) {
         List<Refusal> refusals = new ArrayList<>();
-        if (hasProblem || !found.stopped.isEmpty()) {
+        if (!found.refusedLogin.isEmpty()) {
+            refusals.add(new Refusal(false, false, found.refusedLogin));
+        } else if (hasProblem || !found.stopped.isEmpty()) {
             refusals.add(
                     new Refusal(
                             false,

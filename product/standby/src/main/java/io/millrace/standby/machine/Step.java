@@ -156,6 +156,9 @@ public sealed interface Step {
     /** @param replaced the policies of this cluster that are changed or removed if the wanted ones differ */
     record CopyPolicies(ClusterPolicies wanted, ClusterPolicies replaced, Supplier<Step> then) implements Step {}
 
+    /** @param then gets whether the primary has changed its schemas since they were last copied */
+    record FindSchemaChange(Function<Boolean, Step> then) implements Step {}
+
     /**
      * @param replaces whether the primary's schema replaces another one under the same id
      * @param then gets whether the primary had changed its schemas

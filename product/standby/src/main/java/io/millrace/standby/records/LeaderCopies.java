@@ -1,8 +1,12 @@
 package io.millrace.standby.records;
 
+import com.google.common.base.Suppliers;
+import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.api.standby.StandbyStatus;
 import io.millrace.client.AdminResponses;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.migration.records.ClusterLogs;
@@ -19,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -148,15 +153,27 @@ public final class LeaderCopies implements AutoCloseable {
                 .describeTopics(TopicCollection.ofTopicIds(
                         ready.stream().map(copy -> copy.source().topicId()).collect(Collectors.toSet())))
                 .topicIdValues();
+        Supplier<Boolean> hasHistory = Suppliers.memoize(() -> hasHistory(primary));
         for (CopiedPartition copy : ready) {
             Optional<Node> leader = leader(topics, copy);
-            if (leader.isPresent() && copy.start()) {
+            if (leader.isPresent() && copy.start() && hasHistory.get()) {
                 unassigned.remove(copy);
                 nextFetcher(primary, leader.get()).add(copy);
             } else {
                 copy.retryLater();
             }
         }
+    }
+
+    /**
+     * Whether the primary still has the state that this cluster has copied. Each restart of the primary ends its fetch sessions, so this is asked
+     * before a record from older disks can arrive. The director notices such disks too, but only with its next round.
+     */
+    private boolean hasHistory(ClusterLogs primary) {
+        ClusterImage image = metadata.image();
+        var request = new DescribePrimaryCall.Request(false, image.clusterId().toString(), false);
+        return primary.admin().call(DescribePrimaryCall.TYPE, request).count()
+                >= StandbyMarks.progress(image, link.primaryId()).count();
     }
 
     private Stream<CopyFetcher> allFetchers() {

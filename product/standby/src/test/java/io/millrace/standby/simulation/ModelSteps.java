@@ -131,6 +131,7 @@ final class ModelSteps {
             case Step.ReadPolicies each -> with(ClusterPolicies.NONE, each.then());
             case Step.ReadQueues each -> with(queues(each.topics()), each.then());
             case Step.CopyPolicies each -> each.then();
+            case Step.FindSchemaChange each -> with(hasSchemaChange(), each.then());
             case Step.CopySchemas each -> copySchemas(each);
         };
     }
@@ -180,6 +181,10 @@ final class ModelSteps {
                         real.settings(),
                         real.progress(),
                         Optional.empty());
+    }
+
+    private boolean hasSchemaChange() {
+        return pair.hasSchemaConflict || other().disk.schemas > own.disk.schemas;
     }
 
     private Supplier<Step> copySchemas(Step.CopySchemas step) {

@@ -27,6 +27,7 @@ class SchemaFollowingTest extends PairCase {
         ModelDisk older = east.disk.copy();
         east.disk.schemas++;
         run(west);
+        east.disk.schemas++;
         runUntil(Step.CopySchemas.class::isInstance);
 
         pair.startFromOlderDisks(east, older);
@@ -34,6 +35,19 @@ class SchemaFollowingTest extends PairCase {
         run(west);
 
         assertThat(pair.hasSchemaConflict).isTrue();
+        assertThat(west.director.status().problem()).isEqualTo(StandbyStatus.LOST_HISTORY);
+    }
+
+    @Test
+    void olderDisksAreNoticedIfThePrimaryFailsRightAfterItsSchemaIsCopied() {
+        var _ = rounds();
+        ModelDisk older = east.disk.copy();
+        east.disk.schemas++;
+        runUntil(_ -> west.disk.schemas == east.disk.schemas);
+
+        pair.startFromOlderDisks(east, older);
+        run(west);
+
         assertThat(west.director.status().problem()).isEqualTo(StandbyStatus.LOST_HISTORY);
     }
 

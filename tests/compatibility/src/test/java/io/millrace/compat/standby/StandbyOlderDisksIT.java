@@ -63,6 +63,36 @@ class StandbyOlderDisksIT {
         }
     }
 
+    /** The last batch of this topic is the same in both clusters, so only the count shows the older disks. */
+    @Test
+    void noRecordFromOlderDisksIsCopiedBeforeTheDirectorNoticesThem() throws IOException {
+        try (var primary = Region.single("mixed-primary");
+                var standby = Region.single("mixed-standby")) {
+            primary.write("quiet", List.of("shared"));
+            standby.follow(primary);
+            standby.awaitCut();
+            Path data = primary.cluster().broker(0).home().resolve("data");
+            primary.cluster().broker(0).stop();
+            ForkedCommand.of("cp", "-a", data.toString(), data + "-earlier")
+                    .run()
+                    .assertSucceeded();
+            primary.startAgain();
+            primary.write("busy", List.of("lost"));
+            standby.awaitCut();
+
+            standby.kill();
+            primary.kill();
+            Files.move(data, data.resolveSibling("later"));
+            Files.move(Path.of(data + "-earlier"), data);
+            primary.startAgain();
+            primary.write("quiet", List.of("other history"));
+            standby.startAgain();
+
+            standby.awaitStatus("The primary has lost metadata");
+            assertThat(standby.read("quiet")).containsExactly("shared");
+        }
+    }
+
     @Test
     void primaryFromOlderDisksIsNoticedByASettingAlone() throws IOException {
         try (var primary = Region.single("absence-primary");

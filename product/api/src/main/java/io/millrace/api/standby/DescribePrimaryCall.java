@@ -50,7 +50,7 @@ public final class DescribePrimaryCall {
 
         /** Returns the count that this cluster remembers from its time as the standby, if the other cluster now has a lower one. */
         public Optional<Long> copiedCountAbove(long otherCount) {
-            return progress.map(CopyProgress::count).filter(copied -> copied > otherCount);
+            return progress.filter(copied -> copied.isAheadOf(otherCount)).map(CopyProgress::count);
         }
     }
 

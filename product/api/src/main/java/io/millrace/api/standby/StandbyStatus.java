@@ -12,6 +12,7 @@ import java.util.function.ToLongFunction;
  * @param state one of the constants
  * @param lagMs the age of the primary's state that a forced promotion keeps for certain; {@link #UNKNOWN} before the first
  * @param problem a sentence about the whole link, or empty
+ * @param hasRefusedLogin whether that problem, or that of the peer, is a cluster that runs but does not let the link in
  * @param groupsBehind the groups that do not get the primary's offsets, usually because they have members in this cluster
  * @param refusals the reasons for which the brokers refuse a promotion now
  * @param peer the former primary, if this cluster has been promoted
@@ -23,6 +24,7 @@ public record StandbyStatus(
         Selection selection,
         long lagMs,
         String problem,
+        boolean hasRefusedLogin,
         List<Topic> topics,
         List<String> groupsBehind,
         List<Refusal> refusals,
@@ -60,9 +62,6 @@ public record StandbyStatus(
                     + " To keep the records, topics, users and ACLs of the standby, run 'millrace standby promote --force' on the standby."
                     + " To keep the primary's, save the standby with 'millrace backup PATH', start the standby's brokers with empty data directories, and set it up again.";
 
-    /** A problem has these words after the name of a cluster that runs, but does not let the link in. */
-    public static final String REFUSED_LOGIN = " refuses the login that the link has for it";
-
     public static final StandbyStatus NO_STANDBY = ofPrimary(new Peer(Peer.NONE, "", ""));
 
     /**
@@ -99,6 +98,10 @@ public record StandbyStatus(
     }
 
     public static StandbyStatus ofPrimary(Peer peer) {
+        return ofPrimary(peer, false);
+    }
+
+    public static StandbyStatus ofPrimary(Peer peer, boolean hasRefusedLogin) {
         return new StandbyStatus(
                 NONE,
                 "",
@@ -106,6 +109,7 @@ public record StandbyStatus(
                 new Selection(List.of(), List.of(), Optional.empty()),
                 UNKNOWN,
                 "",
+                hasRefusedLogin,
                 List.of(),
                 List.of(),
                 List.of(),
@@ -141,7 +145,17 @@ public record StandbyStatus(
 
     public StandbyStatus with(List<Topic> otherTopics, List<String> otherGroups) {
         return new StandbyStatus(
-                state, primaryId, primaryAddress, selection, lagMs, problem, otherTopics, otherGroups, refusals, peer);
+                state,
+                primaryId,
+                primaryAddress,
+                selection,
+                lagMs,
+                problem,
+                hasRefusedLogin,
+                otherTopics,
+                otherGroups,
+                refusals,
+                peer);
     }
 
     public List<Topic> stoppedTopics() {

@@ -158,7 +158,7 @@ final class StandbyPromoteCommand extends StandbySubcommand {
                 .filter(topic -> !topic.problem().isEmpty() && !topic.state().equals(StandbyStatus.DELETED))
                 .map(topic -> Table.printable(topic.name() + ": " + topic.problem()));
         Stream<String> ofLogins = Stream.of(status.problem())
-                .filter(problem -> problem.contains(StandbyStatus.REFUSED_LOGIN))
+                .filter(_ -> status.hasRefusedLogin())
                 .map(
                         problem -> Table.printable(problem)
                                 + " Without its logins, the link cannot make the old primary read-only after a forced promotion.");

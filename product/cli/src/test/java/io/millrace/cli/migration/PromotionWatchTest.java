@@ -35,6 +35,7 @@ class PromotionWatchTest {
                 none.selection(),
                 0,
                 "",
+                false,
                 List.of(),
                 List.of(),
                 List.of(refusals),

@@ -176,7 +176,7 @@ class SchemaMirrorTest {
                 mirror.check();
             }
 
-            var _ = mirror.copyChanges();
+            var _ = mirror.copyChanges(false);
 
             assertThat(view(standby)).as("round %d", round).isEqualTo(view(primary));
             get(standby, "/schemas")
@@ -207,21 +207,21 @@ class SchemaMirrorTest {
     void schemaKeepsItsMeaningIfThePrimaryReplacesTheVersionThatItRefersTo(int newField) {
         assertThat(register("a", 1, "").status()).isEqualTo(200);
         assertThat(register("b", 1, "a").status()).isEqualTo(200);
-        assertThat(mirror().copyChanges()).isTrue();
+        assertThat(mirror().copyChanges(false)).isTrue();
         String before = meaning(2);
         purge("/subjects/b");
         purge("/subjects/a");
         assertThat(register("a", newField, "").status()).isEqualTo(200);
         assertThat(register("b", 1, "a").status()).isEqualTo(200);
 
-        assertThat(mirror().copyChanges()).isTrue();
+        assertThat(mirror().copyChanges(false)).isTrue();
 
         assertThat(view(standby)).isEqualTo(view(primary));
         assertThat(meaning(2)).isEqualTo(before);
         assertThat(get(standby, "/subjects")).hasSize(2);
         assertThat(warnings).hasSize(2).first().asString().contains("a.rewound");
         exchangeRoles();
-        assertThat(mirror().copyChanges()).isTrue();
+        assertThat(mirror().copyChanges(false)).isTrue();
         assertThat(meaning(2)).isEqualTo(before);
     }
 
@@ -231,12 +231,12 @@ class SchemaMirrorTest {
         assertThat(register("a", 1, "").status()).isEqualTo(200);
         assertThat(register("b", 1, "a").status()).isEqualTo(200);
         SchemaMirror mirror = mirror();
-        assertThat(mirror.copyChanges()).isTrue();
+        assertThat(mirror.copyChanges(false)).isTrue();
         String backup = get(primary, "/millrace/export").toString();
         purge("/subjects/b");
         purge("/subjects/a");
         assertThat(register("a", 2, "").status()).isEqualTo(200);
-        assertThat(mirror.copyChanges()).isTrue();
+        assertThat(mirror.copyChanges(false)).isTrue();
         purge("/subjects/a");
         if (isDeletedInStandby) {
             assertThat(send(standby, "DELETE", "/subjects/b?permanent=true", "").status())
@@ -244,7 +244,7 @@ class SchemaMirrorTest {
         }
         assertThat(send(primary, "POST", "/millrace/import", backup).status()).isEqualTo(200);
 
-        assertThat(mirror.copyChanges()).isTrue();
+        assertThat(mirror.copyChanges(false)).isTrue();
 
         assertThat(view(standby)).isEqualTo(view(primary));
     }
@@ -252,12 +252,12 @@ class SchemaMirrorTest {
     @Test
     void primaryThatTakesItsRoleBackSkipsTheIdsOfTheOtherCluster() {
         assertThat(register("a", 1, "").status()).isEqualTo(200);
-        assertThat(mirror().copyChanges()).isTrue();
+        assertThat(mirror().copyChanges(false)).isTrue();
         exchangeRoles();
         assertThat(register("a", 2, "").body()).contains("\"id\":100002");
         exchangeRoles();
 
-        assertThat(mirror().copyChanges()).isTrue();
+        assertThat(mirror().copyChanges(false)).isTrue();
 
         assertThat(view(standby)).isEqualTo(view(primary));
         assertThat(meaning(100002)).contains("f2");
@@ -283,9 +283,9 @@ class SchemaMirrorTest {
         assertThat(register("a", 1, "").status()).isEqualTo(200);
         assertThat(register("b", 1, "").status()).isEqualTo(200);
         SchemaMirror mirror = mirror();
-        assertThat(mirror.copyChanges()).isTrue();
+        assertThat(mirror.copyChanges(false)).isTrue();
         purge("/subjects/b");
-        assertThat(mirror.copyChanges()).isTrue();
+        assertThat(mirror.copyChanges(false)).isTrue();
         if (isDeletedInStandby) {
             assertThat(send(standby, "DELETE", "/subjects/b?permanent=true", "").status())
                     .isEqualTo(200);
@@ -360,11 +360,11 @@ class SchemaMirrorTest {
     void standbyDropsASchemaWithMovedReferencesWhoseIdThePrimaryHasUsedAgain() {
         assertThat(register("a", 1, "").status()).isEqualTo(200);
         assertThat(register("b", 1, "a").status()).isEqualTo(200);
-        assertThat(mirror().copyChanges()).isTrue();
+        assertThat(mirror().copyChanges(false)).isTrue();
         purge("/subjects/b");
         purge("/subjects/a");
         assertThat(register("a", 2, "").status()).isEqualTo(200);
-        assertThat(mirror().copyChanges()).isTrue();
+        assertThat(mirror().copyChanges(false)).isTrue();
         ObjectNode version =
                 body("b", 1, "a").put("subject", "b").put("version", 1).put("id", 2);
         String page = "{\"versions\":[" + version + "]}";
@@ -395,9 +395,9 @@ class SchemaMirrorTest {
         purge("/subjects/b");
         exchangeRoles();
         mirror().check();
-        assertThat(mirror().copyChanges()).isTrue();
+        assertThat(mirror().copyChanges(false)).isTrue();
         exchangeRoles();
-        assertThat(mirror().copyChanges()).isTrue();
+        assertThat(mirror().copyChanges(false)).isTrue();
     }
 
     /** The two registries compute their fingerprints from different texts. */
@@ -416,23 +416,23 @@ class SchemaMirrorTest {
                         .status())
                 .isEqualTo(200);
         assertThat(send(primary, "POST", "/subjects/b/versions", body).status()).isEqualTo(200);
-        assertThat(mirror().copyChanges()).isTrue();
+        assertThat(mirror().copyChanges(false)).isTrue();
         for (int switches = 0; switches < 3; switches++) {
             purge("/subjects/a");
             purge("/subjects/b");
 
-            assertThat(mirror().copyChanges()).isTrue();
+            assertThat(mirror().copyChanges(false)).isTrue();
 
             assertThat(get(primary, "/schemas?deleted=true")).isEmpty();
             exchangeRoles();
-            assertThat(mirror().copyChanges()).isTrue();
+            assertThat(mirror().copyChanges(false)).isTrue();
             assertThat(get(standby, "/schemas?deleted=true")).hasSize(2);
         }
     }
 
     @Test
     void formerPrimaryThatIsPromotedBeforeItsFirstCopyAvoidsTheIdsOfTheOtherCluster() {
-        assertThat(mirror().copyChanges()).isTrue();
+        assertThat(mirror().copyChanges(false)).isTrue();
         exchangeRoles();
         assertThat(register("a", 1, "").body()).contains("\"id\":100001,");
 
@@ -449,7 +449,7 @@ class SchemaMirrorTest {
     @ValueSource(ints = {1, 2})
     void newPrimaryGetsTheSchemasThatAFailoverHasLost(int fieldAfterFailover) {
         assertThat(register("c", 1, "").status()).isEqualTo(200);
-        assertThat(mirror().copyChanges()).isTrue();
+        assertThat(mirror().copyChanges(false)).isTrue();
         assertThat(register("a", 1, "").status()).isEqualTo(200);
         assertThat(register("b", 1, "a").status()).isEqualTo(200);
         String lost = meaning(primary, 3);
@@ -458,10 +458,10 @@ class SchemaMirrorTest {
         Map<String, String> before = view(primary);
         SchemaMirror mirror = mirror();
 
-        assertThat(mirror.copyChanges()).isTrue();
-        assertThat(mirror.copyChanges()).isTrue();
+        assertThat(mirror.copyChanges(false)).isTrue();
+        assertThat(mirror.copyChanges(false)).isTrue();
 
-        assertThat(mirror.copyChanges()).isFalse();
+        assertThat(mirror.copyChanges(false)).isFalse();
         assertThat(meaning(primary, 3)).isEqualTo(lost).isEqualTo(meaning(3));
         assertThat(view(primary)).isEqualTo(before).isEqualTo(view(standby));
         assertThat(get(primary, "/subjects")).hasSize(2);
@@ -471,12 +471,12 @@ class SchemaMirrorTest {
     @Test
     void primaryDoesNotGetBackWhatItHasDeletedPermanently() {
         assertThat(register("a", 1, "").status()).isEqualTo(200);
-        assertThat(mirror().copyChanges()).isTrue();
+        assertThat(mirror().copyChanges(false)).isTrue();
         assertThat(register("b", 1, "a").status()).isEqualTo(200);
         exchangeRoles();
         purge("/subjects/a");
 
-        assertThat(mirror().copyChanges()).isTrue();
+        assertThat(mirror().copyChanges(false)).isTrue();
 
         assertThat(get(primary, "/schemas?deleted=true")).isEmpty();
         assertThat(warnings).singleElement().asString().contains("the id 2", "deleted permanently");
@@ -487,7 +487,7 @@ class SchemaMirrorTest {
         assertThat(register("b", 1, "").status()).isEqualTo(200);
         exchangeRoles();
 
-        assertThat(mirror().copyChanges()).isTrue();
+        assertThat(mirror().copyChanges(false)).isTrue();
 
         assertThat(get(standby, "/subjects")).isEmpty();
         assertThat(register("a", 1, "").body()).contains("\"id\":2,");
@@ -505,7 +505,7 @@ class SchemaMirrorTest {
         exchangeRoles();
         assertThat(register("a", 1, "").status()).isEqualTo(200);
 
-        assertThat(mirror().copyChanges()).isTrue();
+        assertThat(mirror().copyChanges(false)).isTrue();
 
         assertThat(register("c", 1, "").body()).contains("\"id\":3,");
     }

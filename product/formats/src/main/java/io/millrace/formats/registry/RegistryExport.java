@@ -22,8 +22,25 @@ public record RegistryExport<T>(long revision, int versions, List<T> pages) {
     /** The list of a page with the ids of permanently deleted schemas, and the parameter that asks for it. */
     public static final String RETIRED = "retired";
 
+    /** The parameter that asks for {@link Counters} in place of a page. */
+    public static final String COUNTERS_ONLY = "countersOnly";
+
+    private static final String PATH = "/millrace/export?";
     private static final int SNAPSHOT_LOST = 40902;
     private static final int ATTEMPTS_MAX = 5;
+
+    /** @param highestId the registry assigns only ids above it. 0 if the revision was known */
+    public record Counters(long revision, int highestId) {}
+
+    /** A broker of version 1.2 sends a whole page, unless it has the known revision. */
+    public static Counters counters(RegistryClient registry, long knownRevision) throws IOException {
+        JsonNode page = registry.send(RegistryRequest.get(PATH + COUNTERS_ONLY + "=true&known=" + knownRevision));
+        return new Counters(revision(page), page.path("highestId").asInt());
+    }
+
+    private static long revision(JsonNode page) throws IOException {
+        return RegistryJson.field(page, "revision", JsonNode::isIntegralNumber).longValue();
+    }
 
     /** Stores one page at a time, because all of them may not fit into the heap. */
     public interface PageSink<T> {
@@ -43,7 +60,7 @@ public record RegistryExport<T>(long revision, int versions, List<T> pages) {
     /** @param withRetiredIds whether the pages have the list {@link #RETIRED}, which only a standby imports */
     public static <T> Optional<RegistryExport<T>> read(
             RegistryClient registry, long knownRevision, boolean withRetiredIds, PageSink<T> sink) throws IOException {
-        String path = "/millrace/export?" + RETIRED + '=' + withRetiredIds;
+        String path = PATH + RETIRED + '=' + withRetiredIds;
         for (int attempt = 1; ; attempt++) {
             try {
                 return readOnce(registry, path, knownRevision, sink);
@@ -58,8 +75,7 @@ public record RegistryExport<T>(long revision, int versions, List<T> pages) {
     private static <T> Optional<RegistryExport<T>> readOnce(
             RegistryClient registry, String path, long knownRevision, PageSink<T> sink) throws IOException {
         JsonNode page = registry.send(RegistryRequest.get(path + "&known=" + knownRevision));
-        long revision =
-                RegistryJson.field(page, "revision", JsonNode::isIntegralNumber).longValue();
+        long revision = revision(page);
         if (revision == knownRevision) {
             return Optional.empty();
         }

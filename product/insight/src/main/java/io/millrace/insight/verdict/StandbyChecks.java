@@ -15,7 +15,7 @@ final class StandbyChecks {
 
     static String check(Diagnosis diagnosis, StandbyStatus status) {
         if (status.state().equals(StandbyStatus.NONE)) {
-            return checkFormerPrimary(diagnosis, status.peer());
+            return checkFormerPrimary(diagnosis, status);
         }
         String standby = "The standby of " + status.primaryAddress();
         if (!status.problem().isEmpty()) {
@@ -52,7 +52,8 @@ final class StandbyChecks {
         return standby + " is up to date.";
     }
 
-    private static String checkFormerPrimary(Diagnosis diagnosis, StandbyStatus.Peer peer) {
+    private static String checkFormerPrimary(Diagnosis diagnosis, StandbyStatus status) {
+        StandbyStatus.Peer peer = status.peer();
         String former = "The former primary " + peer.address();
         String follow = "To make it the standby, run there: millrace standby create --from THIS-CLUSTER --rewind";
         switch (peer.state()) {
@@ -68,7 +69,7 @@ final class StandbyChecks {
                         (former + " does not copy everything. " + peer.problem()).strip(),
                         "Run 'millrace standby status' there.");
             case StandbyStatus.Peer.WAITING -> {
-                if (peer.problem().contains(StandbyStatus.REFUSED_LOGIN)) {
+                if (status.hasRefusedLogin()) {
                     diagnosis.error(
                             "There may be two primaries, because this cluster cannot make the other one read-only. "
                                     + peer.problem(),

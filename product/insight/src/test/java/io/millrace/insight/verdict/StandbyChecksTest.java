@@ -28,6 +28,7 @@ class StandbyChecksTest {
                 StandbyStatus.NO_STANDBY.selection(),
                 500,
                 "",
+                false,
                 List.of(),
                 groupsBehind,
                 List.of(refusals),
@@ -48,6 +49,15 @@ class StandbyChecksTest {
                 .asString()
                 .startsWith(start)
                 .contains(problem, rest);
+    }
+
+    @Test
+    void refusedLoginAtTheFormerPrimaryIsAnError() {
+        assertThat(findings(StandbyStatus.ofPrimary(new Peer(Peer.WAITING, "east:9092", "A reason."), true)))
+                .singleElement()
+                .asString()
+                .startsWith("ERROR There may be two primaries")
+                .contains("A reason.");
     }
 
     @Test

@@ -21,6 +21,11 @@ public record CopyProgress(String primaryId, long count, long state, List<Long> 
         return count == 0 || state == 0;
     }
 
+    /** Whether a primary with this count has started from older disks, and so lacks something that was copied. */
+    public boolean isAheadOf(long primaryCount) {
+        return count > primaryCount;
+    }
+
     public CopyProgress withMetadata(long newCount, long newState, List<Long> newDigests) {
         return new CopyProgress(primaryId, newCount, newState, newDigests, completeMs);
     }

@@ -113,6 +113,12 @@ public record StandbyLink(
                         .findFirst());
     }
 
+    /** Whether the settings of a client have TLS or a login. */
+    public static boolean isSecured(Map<String, String> settings) {
+        return !settings.getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "PLAINTEXT")
+                .equals("PLAINTEXT");
+    }
+
     /** Returns the users with which the link logs in. Each cluster keeps its own passwords for them. */
     public Set<String> users() {
         return Stream.of(own, primary)

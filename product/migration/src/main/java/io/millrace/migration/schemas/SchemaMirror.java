@@ -24,7 +24,6 @@ import java.util.function.Consumer;
  * the standby can still have records with its id. The primary in turn learns the ids that only the standby has used. Used by one thread.
  */
 public final class SchemaMirror {
-    private static final String PRIMARY = "primary";
     private static final int REMOVALS_PER_PAGE = 2_000;
 
     /** Even an empty primary is copied once, because the standby may have schemas of its own. */
@@ -74,8 +73,8 @@ public final class SchemaMirror {
      * @throws MigrationException if an id stands for different schemas in the two clusters. The standby would misread the records that it copies
      */
     public void check() {
-        if (read(own, "standby", RegistryExport.EMPTY_REVISION, _ -> List.of()).isPresent()) {
-            var _ = read(source, PRIMARY, RegistryExport.EMPTY_REVISION, page -> {
+        if (readStandby(_ -> List.of()).isPresent()) {
+            var _ = readPrimary(RegistryExport.EMPTY_REVISION, page -> {
                 target.check(page);
                 return List.of();
             });
@@ -87,22 +86,20 @@ public final class SchemaMirror {
      * that: the primary at any time, and the standby after a forced promotion.
      */
     public void separateIds() {
-        write(ImportPages.reserving(firstPage().path("highestId").asInt()), false);
+        write(ImportPages.reserving(countersOfPrimary(NO_REVISION).highestId()), false);
         reserveInPrimary();
     }
 
     /** Whether {@link #copyChanges} would find a change. Changes nothing. */
     public boolean hasChanges() {
-        return firstPage().path("revision").asLong() != copiedRevision;
+        return countersOfPrimary(copiedRevision).revision() != copiedRevision;
     }
 
-    /** Has only the revision if that is copied already. */
-    private JsonNode firstPage() {
+    private RegistryExport.Counters countersOfPrimary(long knownRevision) {
         try {
-            return source.send(RegistryRequest.get("/millrace/export?known=" + copiedRevision));
+            return RegistryExport.counters(source, knownRevision);
         } catch (IOException e) {
-            throw RegistryUnavailableException.orRefusal(
-                    "read the schemas of the primary", e, "Run 'millrace doctor' there.");
+            throw unreadable("primary", e);
         }
     }
 
@@ -112,15 +109,13 @@ public final class SchemaMirror {
                 && error.errorCode() == RegistryErrorException.IMPORT_CONFLICT;
     }
 
-    /** Returns whether there was a change to copy. Refuses a {@link #isConflict conflict}. */
-    public boolean copyChanges() {
-        return copyChanges(false);
-    }
-
-    /** @param replaces whether the primary's schema replaces another one under the same id */
+    /**
+     * Returns whether there was a change to copy.
+     *
+     * @param replaces whether the primary's schema replaces another one under the same id. Otherwise that is refused as a {@link #isConflict conflict}
+     */
     public boolean copyChanges(boolean replaces) {
-        Optional<RegistryExport<List<Entry>>> export =
-                read(source, PRIMARY, copiedRevision, page -> copy(page, replaces));
+        Optional<RegistryExport<List<Entry>>> export = readPrimary(copiedRevision, page -> copy(page, replaces));
         export.ifPresent(copied -> {
             Set<Entry> wanted = new HashSet<>();
             copied.pages().forEach(wanted::addAll);
@@ -164,7 +159,7 @@ public final class SchemaMirror {
 
     private void removeOthers(Set<Entry> wanted) {
         var lost = new LostVersions(source, idsOfPrimary, warnings);
-        List<Entry> others = read(own, "standby", RegistryExport.EMPTY_REVISION, text -> {
+        List<Entry> others = readStandby(text -> {
                     ObjectNode page = target.parse(text);
                     lost.offer(page);
                     return entries(page);
@@ -200,13 +195,25 @@ public final class SchemaMirror {
         }
     }
 
-    private static Optional<RegistryExport<List<Entry>>> read(
-            RegistryClient registry, String role, long knownRevision, RegistryExport.PageSink<List<Entry>> sink) {
+    private Optional<RegistryExport<List<Entry>>> readPrimary(
+            long knownRevision, RegistryExport.PageSink<List<Entry>> sink) {
         try {
-            return RegistryExport.read(registry, knownRevision, role.equals(PRIMARY), sink);
+            return RegistryExport.read(source, knownRevision, true, sink);
         } catch (IOException e) {
-            throw RegistryUnavailableException.orRefusal(
-                    "read the schemas of the " + role, e, "Run 'millrace doctor' there.");
+            throw unreadable("primary", e);
         }
+    }
+
+    private Optional<RegistryExport<List<Entry>>> readStandby(RegistryExport.PageSink<List<Entry>> sink) {
+        try {
+            return RegistryExport.read(own, RegistryExport.EMPTY_REVISION, sink);
+        } catch (IOException e) {
+            throw unreadable("standby", e);
+        }
+    }
+
+    private static RuntimeException unreadable(String cluster, IOException failure) {
+        return RegistryUnavailableException.orRefusal(
+                "read the schemas of the " + cluster, failure, "Run 'millrace doctor' there.");
     }
 }

@@ -52,6 +52,11 @@ final class ExportRoute {
             return Responses.json(
                     Responses.object().put("revision", call.state().revision()));
         }
+        if (call.target().flag(RegistryExport.COUNTERS_ONLY)) {
+            return Responses.json(Responses.object()
+                    .put("revision", call.state().revision())
+                    .put("highestId", call.state().highestId()));
+        }
         String cursor = call.target().text("cursor");
         if (!cursor.isEmpty() && !cursor.matches("[0-9]{1,18}-[0-9]{1,9}")) {
             throw call.target().invalid("cursor", "the field 'next' of the previous page");

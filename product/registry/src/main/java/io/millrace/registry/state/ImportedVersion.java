@@ -97,12 +97,22 @@ public record ImportedVersion(
         }
         return Stream.concat(
                         state.schema(version.id()).stream()
-                                .filter(known -> !known.content().isSameAs(wanted)
-                                        || !known.guid().equals(wantedGuid)),
-                        state.schemasWithGuid(wantedGuid)
-                                .filter(other -> !mayShareGuid(state, other.content(), wanted)))
+                                .filter(known -> hasOtherContent(known) || hasOtherGuid(known)),
+                        othersWithGuid(state, wantedGuid, wanted))
                 .map(StoredSchema::id)
                 .toList();
+    }
+
+    private boolean hasOtherContent(StoredSchema known) {
+        return content != null && !known.content().isSameAs(content);
+    }
+
+    private boolean hasOtherGuid(StoredSchema known) {
+        return guid != null && !guid.equals(known.guid());
+    }
+
+    private static Stream<StoredSchema> othersWithGuid(RegistryState state, UUID guid, SchemaContent content) {
+        return state.schemasWithGuid(guid).filter(other -> !mayShareGuid(state, other.content(), content));
     }
 
     /** A standby has moved the references of a schema that its primary has deleted, and then restored from a backup. */
@@ -120,14 +130,14 @@ public record ImportedVersion(
     }
 
     private void requireSame(RegistryState state, StoredSchema known) {
-        if (content != null && !known.content().isSameAs(content)) {
+        if (hasOtherContent(known)) {
             String user = state.versionsWithId(known.id(), "")
                     .findFirst()
                     .orElseThrow()
                     .label();
             throw conflict("the id belongs to another schema here, that of " + user + ". Use an empty registry.");
         }
-        if (guid != null && !guid.equals(known.guid())) {
+        if (hasOtherGuid(known)) {
             throw conflict("the id has the GUID " + known.guid() + " here, not " + guid + ". Use an empty registry.");
         }
     }
@@ -140,7 +150,7 @@ public record ImportedVersion(
         RegistryState state = changes.state();
         UUID derived = Registration.guid(state, added);
         UUID chosen = guid == null ? derived : guid;
-        if (state.schemasWithGuid(chosen).anyMatch(other -> !mayShareGuid(state, other.content(), added))) {
+        if (othersWithGuid(state, chosen, added).findAny().isPresent()) {
             throw conflict("the GUID " + chosen + " belongs to another schema here. Use an empty registry.");
         }
         StoredSchema unused = state.schemaIndex().byId().get(version.id());

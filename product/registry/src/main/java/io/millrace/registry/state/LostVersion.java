@@ -18,9 +18,11 @@ public record LostVersion(ImportedVersion imported, List<SubjectVersion> referen
 
     /** Returns the version that stands for one of the standby: the same, if the registry has it, or else its place aside. */
     public static SubjectVersion locate(RegistryState state, SubjectVersion ofStandby) {
-        return find(state, ofStandby)
-                .filter(own -> own.id() == ofStandby.id())
-                .orElseGet(() -> Mirroring.aside(ofStandby));
+        return findWithSameId(state, ofStandby).orElseGet(() -> Mirroring.aside(ofStandby));
+    }
+
+    private static Optional<SubjectVersion> findWithSameId(RegistryState state, SubjectVersion version) {
+        return find(state, version).filter(own -> own.id() == version.id());
     }
 
     private static Optional<SubjectVersion> find(RegistryState state, SubjectVersion version) {
@@ -41,8 +43,7 @@ public record LostVersion(ImportedVersion imported, List<SubjectVersion> referen
     }
 
     private static SubjectVersion present(Changes changes, SubjectVersion version) {
-        return find(changes.state(), version)
-                .filter(own -> own.id() == version.id())
+        return findWithSameId(changes.state(), version)
                 .orElseThrow(() -> new RegistryException(
                         ErrorCode.IMPORT_CONFLICT,
                         "A schema refers to " + version.label() + ", which was deleted during the request."));

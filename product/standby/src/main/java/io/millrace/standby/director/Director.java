@@ -9,7 +9,6 @@ import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.migration.MigrationException;
 import io.millrace.protocol.ErrorMapping;
 import io.millrace.standby.link.LinkLogins;
-import io.millrace.standby.link.LinkSettings;
 import io.millrace.standby.machine.Findings;
 import io.millrace.standby.machine.Moment;
 import io.millrace.standby.machine.StandbyStateMachine;
@@ -21,7 +20,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,9 +29,6 @@ import org.slf4j.event.Level;
 public final class Director implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Director.class);
     private static final long LOGINS_INTERVAL_MS = 30_000;
-    private static final String STANDBY = "The standby";
-    private static final String LOGIN_ADVICE =
-            " To give the link its present logins, run 'millrace standby create --from HOST:PORT --from-config FILE' on the cluster that is to be the standby.";
 
     private final StandbyLink link;
     private final MetadataLog metadata;
@@ -105,35 +100,32 @@ public final class Director implements AutoCloseable {
             Supplier<Step> next = steps.execute(step);
             return machine.resume(now(metadata), next);
         } catch (RuntimeException e) {
-            return machine.fail(now(metadata), describe(step, e));
+            return fail(step, e);
         }
     }
 
-    /** Returns the failure as a sentence. */
-    private String describe(Step step, RuntimeException failure) {
+    private Step fail(Step step, RuntimeException failure) {
         Throwable cause = ErrorMapping.cause(failure);
         boolean isExpected = isClosed || cause instanceof KafkaException || cause instanceof MigrationException;
         LOG.atLevel(isExpected ? Level.DEBUG : Level.ERROR).setCause(failure).log("A round of the standby has failed");
         String message = Objects.toString(cause.getMessage(), cause.toString()).replaceFirst("\\.?\\s*$", ".");
         if (cause instanceof MigrationException) {
-            return message;
+            return machine.fail(now(metadata), message);
         }
         // A round first uses each cluster with one of these steps, so they fail if it cannot be reached.
         return switch (step) {
-            case Step.Describe _ -> describe(otherCluster(), link.primary(), failure, message);
-            case Step.ReadSavedCut _ -> describe(STANDBY, link.own(), failure, message);
-            default -> "A request to the other cluster or to this one has failed: " + message;
+            case Step.Describe _ -> failAt(LinkLogins.otherCluster(link), link.primary(), failure, message);
+            case Step.ReadSavedCut _ -> failAt(LinkLogins.STANDBY, link.own(), failure, message);
+            default ->
+                machine.fail(now(metadata), "A request to the other cluster or to this one has failed: " + message);
         };
     }
 
-    private static String describe(String cluster, Map<String, String> settings, Throwable failure, String message) {
+    private Step failAt(String cluster, Map<String, String> settings, Throwable failure, String message) {
         return LinkLogins.refusal(cluster, settings, failure)
-                .map(refusal -> refusal + LOGIN_ADVICE)
-                .orElseGet(() -> cluster + " has not answered a request of the link: " + message);
-    }
-
-    private String otherCluster() {
-        return "The other cluster at " + link.primaryAddress();
+                .map(refusal -> machine.failAtLogin(now(metadata), refusal + LinkLogins.ADVICE))
+                .orElseGet(() ->
+                        machine.fail(now(metadata), cluster + " has not answered a request of the link: " + message));
     }
 
     /** After a failover, a link whose logins no longer work could not make the former primary read-only. The copy goes on meanwhile. */
@@ -142,18 +134,8 @@ public final class Director implements AutoCloseable {
         if (now.steadyMs() >= loginsDueMs
                 && StandbyMarks.link(now.image()).equals(Optional.of(link.in(StandbyLink.Phase.FOLLOWING)))) {
             loginsDueMs = now.steadyMs() + LOGINS_INTERVAL_MS;
-            machine.foundLogins(refusal(otherCluster(), link.primary())
-                    .or(() -> refusal(STANDBY, LinkSettings.own(now.image(), link)))
-                    .map(refusal -> refusal + " The copy ends when its open connections do." + LOGIN_ADVICE)
-                    .orElse(""));
+            machine.foundLogins(LinkLogins.test(now.image(), link));
         }
-    }
-
-    private static Optional<String> refusal(String cluster, Map<String, String> settings) {
-        return settings.getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "PLAINTEXT")
-                        .equals("PLAINTEXT")
-                ? Optional.empty()
-                : LinkLogins.refusal(cluster, settings);
     }
 
     private void logChange() {

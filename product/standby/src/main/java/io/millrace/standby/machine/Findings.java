@@ -48,6 +48,8 @@ public final class Findings {
     /** Of the last round, or empty. */
     String failure = "";
 
+    boolean isFailureOfLogin;
+
     /** See {@link StandbyStateMachine#foundLogins}. */
     String refusedLogin = "";
 
@@ -104,6 +106,7 @@ public final class Findings {
         copy.peerProblem = peerProblem;
         copy.unstored = unstored;
         copy.failure = failure;
+        copy.isFailureOfLogin = isFailureOfLogin;
         copy.refusedLogin = refusedLogin;
         copy.hasSucceeded = hasSucceeded;
         copy.activeMs = activeMs;

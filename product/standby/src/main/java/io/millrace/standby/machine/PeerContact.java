@@ -93,6 +93,6 @@ final class PeerContact {
 
     /** Continues unless the primary has lost metadata that this cluster has copied. */
     static Step requireHistory(Situation at, long primaryCount, Supplier<Step> then) {
-        return primaryCount >= at.progress().count() ? then.get() : Step.End.blocked(StandbyStatus.LOST_HISTORY);
+        return at.progress().isAheadOf(primaryCount) ? Step.End.blocked(StandbyStatus.LOST_HISTORY) : then.get();
     }
 }

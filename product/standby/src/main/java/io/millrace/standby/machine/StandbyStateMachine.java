@@ -78,6 +78,7 @@ public final class StandbyStateMachine {
         Step step = isCurrent ? next.get() : Step.End.AGAIN;
         if (step instanceof Step.End end && !end.equals(Step.End.AGAIN)) {
             at.found.failure = end.problem();
+            at.found.isFailureOfLogin = false;
             if (end.problem().isEmpty()) {
                 at.found.hasSucceeded = true;
                 at.found.succeededMs = now.steadyMs();
@@ -89,6 +90,13 @@ public final class StandbyStateMachine {
     /** Ends the round after a step has failed. */
     public Step fail(Moment now, String problem) {
         return resume(now, () -> Step.End.blocked(problem));
+    }
+
+    /** The same if a cluster has refused the login of the link. */
+    public Step failAtLogin(Moment now, String problem) {
+        Step step = fail(now, problem);
+        at.found.isFailureOfLogin = at.found.failure.equals(problem);
+        return step;
     }
 
     /** @param refusal sentences if a cluster refuses new connections of the link, or empty text */

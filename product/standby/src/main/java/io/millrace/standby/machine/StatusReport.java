@@ -72,7 +72,8 @@ public final class StatusReport {
                     .map(former -> StandbyStatus.ofPrimary(
                             failure.isEmpty()
                                     ? new Peer(found.peerState, former.primaryAddress(), found.peerProblem)
-                                    : new Peer(Peer.WAITING, former.primaryAddress(), failure)))
+                                    : new Peer(Peer.WAITING, former.primaryAddress(), failure),
+                            hasRefusedLogin(now, found)))
                     .orElse(StandbyStatus.NO_STANDBY);
         }
         StandbyLink link = StandbyMarks.link(image).orElseThrow();
@@ -97,6 +98,7 @@ public final class StatusReport {
                 StandbyStatus.Selection.of(link),
                 lagMs,
                 problem,
+                problem.equals(failure) && hasRefusedLogin(now, found),
                 topics,
                 found.groupsBehind,
                 refusals,
@@ -116,13 +118,23 @@ public final class StatusReport {
     /** Returns the failure that has lasted long enough to be shown, or empty text. */
     public static String failure(Moment now, Findings found) {
         String ofRounds = failureOfRounds(now, found);
-        return ofRounds.contains(StandbyStatus.REFUSED_LOGIN)
-                ? ofRounds
-                : (ofRounds + ' ' + found.refusedLogin).strip();
+        return failsAtLogin(now, found) ? ofRounds : (ofRounds + ' ' + found.refusedLogin).strip();
+    }
+
+    private static boolean hasRefusedLogin(Moment now, Findings found) {
+        return failsAtLogin(now, found) || !found.refusedLogin.isEmpty();
+    }
+
+    private static boolean failsAtLogin(Moment now, Findings found) {
+        return found.isFailureOfLogin && hasLastingFailure(now, found);
+    }
+
+    private static boolean hasLastingFailure(Moment now, Findings found) {
+        return !found.failure.isEmpty() && now.steadyMs() - found.succeededMs > PATIENCE_MS;
     }
 
     private static String failureOfRounds(Moment now, Findings found) {
-        if (!found.failure.isEmpty() && now.steadyMs() - found.succeededMs > PATIENCE_MS) {
+        if (hasLastingFailure(now, found)) {
             return found.failure;
         }
         return now.steadyMs() - found.activeMs > SILENCE_MS

@@ -59,6 +59,7 @@ public record DescribeStandbyOperation(Supplier<StandbyStatus> local) implements
                 status.selection(),
                 status.lagMs(),
                 status.problem(),
+                status.hasRefusedLogin(),
                 status.topics().stream()
                         .filter(topic ->
                                 context.access().allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name()))

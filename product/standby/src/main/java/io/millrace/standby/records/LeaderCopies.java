@@ -172,8 +172,9 @@ public final class LeaderCopies implements AutoCloseable {
     private boolean hasHistory(ClusterLogs primary) {
         ClusterImage image = metadata.image();
         var request = new DescribePrimaryCall.Request(false, image.clusterId().toString(), false);
-        return primary.admin().call(DescribePrimaryCall.TYPE, request).count()
-                >= StandbyMarks.progress(image, link.primaryId()).count();
+        return !StandbyMarks.progress(image, link.primaryId())
+                .isAheadOf(
+                        primary.admin().call(DescribePrimaryCall.TYPE, request).count());
     }
 
     private Stream<CopyFetcher> allFetchers() {

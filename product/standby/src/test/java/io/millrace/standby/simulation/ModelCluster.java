@@ -18,6 +18,7 @@ import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.StandbyLink;
+import io.millrace.standby.machine.Descriptions;
 import io.millrace.standby.machine.GroupProgress;
 import io.millrace.standby.machine.SavedCut;
 import java.nio.ByteBuffer;
@@ -274,7 +275,7 @@ final class ModelCluster {
         }
     }
 
-    /** Fetches from the primary as a leader does, which first compares its last record. */
+    /** Fetches from the primary as a leader does, which first compares the counts and its last record. */
     void copyRecords(TopicPartition partition, int count) {
         CopyMark mark = mark(partition.topic());
         ModelLog source = other().disk.logs.get(partition);
@@ -282,6 +283,7 @@ final class ModelCluster {
                 || link().filter(StandbyLink::copies).isEmpty()
                 || !pair.reaches(this)
                 || source == null
+                || StandbyMarks.progress(image(), other().id).isAheadOf(Descriptions.count(other().image(), id))
                 || image().state().has(StateParts.COPY_STOPS, partition)
                 || !other().image()
                         .topic(partition.topic())

@@ -19,6 +19,11 @@ public final class StandbyMarks {
         return image.state().get(StateParts.STANDBY_LINK);
     }
 
+    /** Whether a standby copies this cluster, or has done so. */
+    public static boolean hasHadStandby(ClusterImage image) {
+        return !image.state().keys(StateParts.COPY_COUNTS).isEmpty();
+    }
+
     /** Whether the feature level lets this cluster store its role. Below it, the epoch is always the first. */
     public static boolean storesRoles(ClusterImage image) {
         return image.featureLevel() >= FeatureLevel.TYPED_STATE;

@@ -14,6 +14,7 @@ import java.util.function.ToLongFunction;
  * @param problem a sentence about the whole link, or empty
  * @param hasRefusedLogin whether that problem, or that of the peer, is a cluster that runs but does not let the link in
  * @param groupsBehind the groups that do not get the primary's offsets, usually because they have members in this cluster
+ * @param schemaProblem sentences about the schemas of this cluster that the primary lacks, or empty
  * @param refusals the reasons for which the brokers refuse a promotion now
  * @param peer the former primary, if this cluster has been promoted
  */
@@ -27,6 +28,7 @@ public record StandbyStatus(
         boolean hasRefusedLogin,
         List<Topic> topics,
         List<String> groupsBehind,
+        String schemaProblem,
         List<Refusal> refusals,
         Peer peer) {
     public static final OperationType<OperationType.Empty, StandbyStatus> TYPE =
@@ -112,6 +114,7 @@ public record StandbyStatus(
                 hasRefusedLogin,
                 List.of(),
                 List.of(),
+                "",
                 List.of(),
                 peer);
     }
@@ -154,6 +157,7 @@ public record StandbyStatus(
                 hasRefusedLogin,
                 otherTopics,
                 otherGroups,
+                schemaProblem,
                 refusals,
                 peer);
     }

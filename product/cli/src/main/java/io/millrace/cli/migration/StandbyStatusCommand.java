@@ -36,6 +36,7 @@ final class StandbyStatusCommand extends StandbySubcommand {
                         "atRisk", orNull(status.atRisk()),
                         "problem", orNull(status.problem()),
                         "groupsBehind", status.groupsBehind(),
+                        "schemaProblem", orNull(status.schemaProblem()),
                         "refusals", reasons(status.refusals()),
                         "formerPrimary", orNull(status.peer().state()),
                         "topics",
@@ -58,7 +59,7 @@ final class StandbyStatusCommand extends StandbySubcommand {
         status.topics()
                 .forEach(topic -> table.row(topic.name(), topic.state(), orNull(topic.lag()), orNull(topic.atRisk())));
         Stream<String> problems = Stream.concat(
-                Stream.of(status.problem()).filter(problem -> !problem.isEmpty()),
+                Stream.of(status.problem(), status.schemaProblem()).filter(problem -> !problem.isEmpty()),
                 status.topics().stream().flatMap(topic -> remarks(topic).map(remark -> topic.name() + ": " + remark)));
         return "Standby of " + status.primaryAddress() + ": " + status.state() + '\n'
                 + (status.topics().isEmpty() ? "" : table.text())

@@ -38,6 +38,7 @@ class PromotionWatchTest {
                 false,
                 List.of(),
                 List.of(),
+                "",
                 List.of(refusals),
                 none.peer());
     }

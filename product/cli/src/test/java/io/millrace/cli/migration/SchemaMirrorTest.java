@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -297,7 +298,7 @@ class SchemaMirrorTest {
         assertThat(send(primary, "POST", "/millrace/import?force=true", page).status())
                 .isEqualTo(200);
 
-        assertThatThrownBy(mirror::copyChanges)
+        assertThatThrownBy(() -> mirror.copyChanges(false))
                 .isInstanceOfSatisfying(
                         MigrationException.class,
                         failure -> assertThat(SchemaMirror.isConflict(failure)).isTrue());
@@ -389,7 +390,7 @@ class SchemaMirrorTest {
         purge("/subjects/a");
 
         assertThatThrownBy(mirror()::check).hasMessageContainingAll("the id 1", "another schema here", "subject 'b'");
-        assertThatThrownBy(mirror()::copyChanges).hasMessageContaining("another schema here");
+        assertThatThrownBy(() -> mirror().copyChanges(false)).hasMessageContaining("another schema here");
 
         exchangeRoles();
         purge("/subjects/b");
@@ -480,6 +481,56 @@ class SchemaMirrorTest {
 
         assertThat(get(primary, "/schemas?deleted=true")).isEmpty();
         assertThat(warnings).singleElement().asString().contains("the id 2", "deleted permanently");
+    }
+
+    @Test
+    void schemaThatThePrimaryCannotTakeIsNamedUntilItIsDeletedInTheStandby() {
+        assertThat(register("a", 1, "").status()).isEqualTo(200);
+        assertThat(mirror().copyChanges(false)).isTrue();
+        assertThat(register("b", 1, "a").status()).isEqualTo(200);
+        assertThat(register("c", 1, "").status()).isEqualTo(200);
+        exchangeRoles();
+        purge("/subjects/a");
+        SchemaMirror mirror = mirror();
+
+        follow(mirror);
+        assertThat(mirror.refusedIds()).containsExactly(2);
+
+        assertThat(send(standby, "DELETE", "/subjects/b?permanent=true", "").status())
+                .isEqualTo(200);
+        follow(mirror);
+        assertThat(mirror.refusedIds()).isEmpty();
+    }
+
+    @Test
+    void schemasThatThePrimaryRefusesAreNamedAndOfferedAgain() {
+        assertThat(mirror().copyChanges(false)).isTrue();
+        assertThat(register("a", 1, "").status()).isEqualTo(200);
+        exchangeRoles();
+        var refuses = new AtomicBoolean(true);
+        var mirror = new SchemaMirror(
+                request -> refuses.get() && request.target().equals(RegistryRequest.LOST_VERSIONS)
+                        ? new RegistryResponse(422, "{\"error_code\": 42205, \"message\": \"The registry is full.\"}")
+                        : primary.send(request),
+                standby,
+                warnings::add);
+
+        follow(mirror);
+        assertThat(mirror.refusedIds()).containsExactly(1);
+
+        refuses.set(false);
+        assertThat(register("c", 1, "").status()).isEqualTo(200);
+        follow(mirror);
+        assertThat(mirror.refusedIds()).isEmpty();
+        assertThat(meaning(primary, 1)).isEqualTo(meaning(1));
+    }
+
+    /** Copies as a link does, until nothing is left. */
+    private static void follow(SchemaMirror mirror) {
+        for (int round = 0; mirror.hasChanges(); round++) {
+            assertThat(round).isLessThan(5);
+            assertThat(mirror.copyChanges(false)).isTrue();
+        }
     }
 
     @Test

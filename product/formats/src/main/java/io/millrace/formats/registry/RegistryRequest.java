@@ -13,6 +13,9 @@ public record RegistryRequest(String method, String target, String body) {
     /** The field of the response to a standby's import with the highest id that a schema has or had there. */
     public static final String HIGHEST_USED_ID = "highestUsedId";
 
+    /** The field of the response to {@link #LOST_VERSIONS} with the ids of the schemas that the registry cannot take. */
+    public static final String REFUSED_IDS = "refusedIds";
+
     /** The path at which a primary takes the versions that only its standby has. */
     public static final String LOST_VERSIONS = "/millrace/lost";
 

@@ -46,6 +46,9 @@ final class StandbyChecks {
                 "Groups that do not get the primary's offsets",
                 status.groupsBehind().stream(),
                 "Stop their members in this cluster. If one has the name of a group of the other type, delete it here, or add it to --exclude-group.");
+        if (!status.schemaProblem().isEmpty()) {
+            diagnosis.warning("The primary lacks schemas of its standby.", status.schemaProblem());
+        }
         status.refusals(new PromoteStandbyCall.Request(true))
                 .forEach(
                         refusal -> diagnosis.warning("A failover to this cluster would be refused.", refusal.reason()));

@@ -21,6 +21,10 @@ class StandbyChecksTest {
     }
 
     private static StandbyStatus following(List<String> groupsBehind, Refusal... refusals) {
+        return following(groupsBehind, "", refusals);
+    }
+
+    private static StandbyStatus following(List<String> groupsBehind, String schemaProblem, Refusal... refusals) {
         return new StandbyStatus(
                 StandbyStatus.FOLLOWING,
                 "id",
@@ -31,6 +35,7 @@ class StandbyChecksTest {
                 false,
                 List.of(),
                 groupsBehind,
+                schemaProblem,
                 List.of(refusals),
                 StandbyStatus.NO_STANDBY.peer());
     }
@@ -74,6 +79,12 @@ class StandbyChecksTest {
                 .containsExactly("OK The standby of east:9092 is up to date.");
         assertThat(findings(following(List.of(), ofSwitch, new Refusal(true, false, "Choose a cleanup policy."))))
                 .containsExactly("WARNING A failover to this cluster would be refused. Choose a cleanup policy.");
+    }
+
+    @Test
+    void warnsOfSchemasThatThePrimaryLacks() {
+        assertThat(findings(following(List.of(), "The id 7.")))
+                .containsExactly("WARNING The primary lacks schemas of its standby. The id 7.");
     }
 
     @Test

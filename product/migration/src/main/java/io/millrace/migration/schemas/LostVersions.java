@@ -3,6 +3,7 @@ package io.millrace.migration.schemas;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
 import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.migration.MigrationException;
@@ -10,8 +11,11 @@ import io.millrace.migration.schemas.SchemaImport.Version;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -27,8 +31,9 @@ final class LostVersions {
     private final Map<Version, Integer> ids = new HashMap<>();
 
     private final Set<Integer> offeredIds = new HashSet<>();
+    private final SortedSet<Integer> refusedIds = new TreeSet<>();
 
-    /** @param knownIds those that the primary has, has had, or was offered before */
+    /** @param knownIds those that the primary has or has had */
     LostVersions(RegistryClient primary, Set<Integer> knownIds, Consumer<String> warnings) {
         this.primary = primary;
         this.knownIds = knownIds;
@@ -54,12 +59,16 @@ final class LostVersions {
 
     /** A refusal does not stop the link, because the standby needs nothing from this request. */
     private void send(ObjectNode page) {
+        List<Integer> sentIds = page.path("versions")
+                .valueStream()
+                .map(version -> version.path("id").asInt())
+                .toList();
+        offeredIds.addAll(sentIds);
         try {
-            primary.send(new RegistryRequest("POST", RegistryRequest.LOST_VERSIONS, page.toString()))
-                    .path("warnings")
-                    .forEach(warning -> warnings.accept(warning.asText()));
-            page.path("versions")
-                    .forEach(version -> offeredIds.add(version.path("id").asInt()));
+            JsonNode response =
+                    primary.send(new RegistryRequest("POST", RegistryRequest.LOST_VERSIONS, page.toString()));
+            response.path("warnings").forEach(warning -> warnings.accept(warning.asText()));
+            response.path(RegistryRequest.REFUSED_IDS).forEach(id -> refusedIds.add(id.asInt()));
         } catch (IOException e) {
             RuntimeException failure = RegistryUnavailableException.orRefusal(
                     "give the primary the schemas that only the standby has",
@@ -69,11 +78,16 @@ final class LostVersions {
                 throw failure;
             }
             warnings.accept(String.valueOf(failure.getMessage()));
+            refusedIds.addAll(sentIds);
         }
     }
 
     /** Returns the ids that the primary has taken, or has deleted on purpose. */
-    Set<Integer> offeredIds() {
-        return Set.copyOf(offeredIds);
+    Set<Integer> settledIds() {
+        return Sets.difference(offeredIds, refusedIds).immutableCopy();
+    }
+
+    List<Integer> refusedIds() {
+        return List.copyOf(refusedIds);
     }
 }

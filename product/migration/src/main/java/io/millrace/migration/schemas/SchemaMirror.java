@@ -35,8 +35,13 @@ public final class SchemaMirror {
 
     private final Consumer<String> warnings;
 
-    /** The ids that the primary has, has had, or was offered. */
+    /** The ids that the primary has or has had. */
     private final Set<Integer> idsOfPrimary = new HashSet<>();
+
+    private List<Integer> refusedIds = List.of();
+
+    /** The standby's revision when the primary was last offered its schemas. */
+    private long offeredRevision = NO_REVISION;
 
     private long copiedRevision = NO_REVISION;
     private int highestIdOfPrimary;
@@ -86,20 +91,28 @@ public final class SchemaMirror {
      * that: the primary at any time, and the standby after a forced promotion.
      */
     public void separateIds() {
-        write(ImportPages.reserving(countersOfPrimary(NO_REVISION).highestId()), false);
+        write(ImportPages.reserving(counters(source, "primary", NO_REVISION).highestId()), false);
         reserveInPrimary();
     }
 
-    /** Whether {@link #copyChanges} would find a change. Changes nothing. */
+    /** Whether {@link #copyChanges} would find a change. Changes no registry. */
     public boolean hasChanges() {
-        return countersOfPrimary(copiedRevision).revision() != copiedRevision;
+        if (!refusedIds.isEmpty() && counters(own, "standby", offeredRevision).revision() != offeredRevision) {
+            copiedRevision = NO_REVISION; // the refused schemas may have been deleted here
+        }
+        return counters(source, "primary", copiedRevision).revision() != copiedRevision;
     }
 
-    private RegistryExport.Counters countersOfPrimary(long knownRevision) {
+    /** Returns the ids of the schemas that only the standby has, because the primary did not take them at the last copy. */
+    public List<Integer> refusedIds() {
+        return refusedIds;
+    }
+
+    private static RegistryExport.Counters counters(RegistryClient registry, String cluster, long knownRevision) {
         try {
-            return RegistryExport.counters(source, knownRevision);
+            return RegistryExport.counters(registry, knownRevision);
         } catch (IOException e) {
-            throw unreadable("primary", e);
+            throw unreadable(cluster, e);
         }
     }
 
@@ -159,17 +172,19 @@ public final class SchemaMirror {
 
     private void removeOthers(Set<Entry> wanted) {
         var lost = new LostVersions(source, idsOfPrimary, warnings);
-        List<Entry> others = readStandby(text -> {
-                    ObjectNode page = target.parse(text);
-                    lost.offer(page);
-                    return entries(page);
-                })
-                .stream()
+        Optional<RegistryExport<List<Entry>>> ofStandby = readStandby(text -> {
+            ObjectNode page = target.parse(text);
+            lost.offer(page);
+            return entries(page);
+        });
+        offeredRevision = ofStandby.map(RegistryExport::revision).orElse(RegistryExport.EMPTY_REVISION);
+        List<Entry> others = ofStandby.stream()
                 .flatMap(export -> export.pages().stream())
                 .flatMap(List::stream)
                 .filter(entry -> !wanted.contains(entry))
                 .toList();
-        idsOfPrimary.addAll(lost.offeredIds());
+        idsOfPrimary.addAll(lost.settledIds());
+        refusedIds = lost.refusedIds();
         for (List<Entry> part : Lists.partition(
                 others.stream().filter(entry -> !entry.isDeleted()).toList(), REMOVALS_PER_PAGE)) {
             ObjectNode page = JsonNodeFactory.instance.objectNode();

@@ -1,6 +1,7 @@
 package io.millrace.registry.rest;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryResponse;
 import io.millrace.formats.schema.SchemaReference;
 import io.millrace.registry.state.Changes;
@@ -24,10 +25,11 @@ import java.util.stream.IntStream;
 record LostVersionsRoute(Parsers parsers) {
     RegistryResponse putAside(Call call) {
         List<String> warnings = new ArrayList<>();
+        List<Integer> refusedIds = new ArrayList<>();
         List<LostVersion> versions = new ArrayList<>();
         Changes trial = new Changes(call.state(), 0);
         for (JsonFields fields : ImportRoute.entries(call.body(ErrorCode.INVALID_SCHEMA), "versions")) {
-            read(call, trial, fields, warnings)
+            read(call, trial, fields, warnings, refusedIds)
                     .filter(lost -> lost.apply(trial))
                     .ifPresent(versions::add);
         }
@@ -38,11 +40,13 @@ record LostVersionsRoute(Parsers parsers) {
                 count -> count + " versions of the standby");
         ObjectNode body = Responses.object().put("imported", added);
         warnings.forEach(body.putArray("warnings")::add);
+        refusedIds.forEach(body.putArray(RegistryRequest.REFUSED_IDS)::add);
         return Responses.json(body);
     }
 
     /** Returns empty for a version that the registry cannot take, because it has deleted its schema or one that it needs. */
-    private Optional<LostVersion> read(Call call, Changes trial, JsonFields fields, List<String> warnings) {
+    private Optional<LostVersion> read(
+            Call call, Changes trial, JsonFields fields, List<String> warnings, List<Integer> refusedIds) {
         RegistryState state = trial.state();
         SubjectVersion aside = Mirroring.aside(version(fields));
         if (LostVersion.isRetired(state, aside.id())) {
@@ -59,6 +63,7 @@ record LostVersionsRoute(Parsers parsers) {
         if (referenced.stream().anyMatch(version -> state.schema(version.id()).isEmpty())) {
             warnings.add("Only the standby has the schema with the id " + aside.id()
                     + ". It refers to a schema that the primary has deleted permanently.");
+            refusedIds.add(aside.id());
             return Optional.empty();
         }
         LostVersion.provide(trial, referenced);

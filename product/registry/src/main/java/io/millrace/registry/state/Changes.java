@@ -13,10 +13,17 @@ public final class Changes {
     private final List<RegistryRecord> records = new ArrayList<>();
     private final RegistryState before;
     private final long nowMs;
+    private final int lastAvoidedId;
     private RegistryState state;
     private int highestId;
 
     public Changes(RegistryState state, long nowMs) {
+        this(state, nowMs, 0);
+    }
+
+    /** @param lastAvoidedId a new schema gets an id above it. Other writes do not store it */
+    Changes(RegistryState state, long nowMs, int lastAvoidedId) {
+        this.lastAvoidedId = lastAvoidedId;
         this.before = state;
         this.state = state;
         this.nowMs = nowMs;
@@ -42,6 +49,7 @@ public final class Changes {
     }
 
     int nextId() {
+        reserveIds(lastAvoidedId);
         if (highestId == Integer.MAX_VALUE) {
             throw new RegistryException(
                     ErrorCode.NOT_PERMITTED,

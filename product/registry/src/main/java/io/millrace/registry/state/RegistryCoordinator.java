@@ -8,6 +8,7 @@ import io.millrace.coordinator.ShardRuntime;
 import io.millrace.coordinator.ShardedCoordinator;
 import io.millrace.coordinator.UndoLog;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.StandbyMarks;
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.registry.state.RegistryShard.Command;
 import io.millrace.registry.state.RegistryShard.Outcome;
@@ -15,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -25,6 +27,12 @@ import org.jspecify.annotations.Nullable;
 public final class RegistryCoordinator extends ShardedCoordinator implements RegistryStore {
     private static final int SHARD = 0;
     private static final Counts NONE = new Counts(0, 0);
+
+    /** Far beyond the ids that a cluster assigns after it has restored a backup of this one. */
+    private static final int AVOIDED_IDS_MIN = 5_000;
+
+    /** A tenth of the distance that a standby keeps to the ids of its primary. */
+    private static final int AVOIDED_IDS_MAX = 10_000;
 
     private final String topic;
     private final StateBudget budget;
@@ -57,9 +65,16 @@ public final class RegistryCoordinator extends ShardedCoordinator implements Reg
                     state -> counts = new Counts(state.schemaCount(), state.subjectCount()));
         }
 
+        /**
+         * A primary cannot tell whether it has started from older disks. Its standby may then have records with the id of a schema that both
+         * clusters lack, so that id must not get another meaning. The number is random, because the lost state may have skipped ids too.
+         */
         @Override
         public Command loadedCommand() {
-            return new RegistryShard.Loaded();
+            return new RegistryShard.Loaded(
+                    StandbyMarks.hasHadStandby(image.get())
+                            ? ThreadLocalRandom.current().nextInt(AVOIDED_IDS_MIN, AVOIDED_IDS_MAX)
+                            : 0);
         }
 
         @Override

@@ -33,9 +33,12 @@ final class RegistryShard implements CoordinatorShard<RegistryShard.Command, Reg
     /** Whether the load has found offsets without records after the last {@link Counters}. */
     private boolean mayHaveLostIds;
 
+    private int lastAvoidedId;
+
     sealed interface Command {}
 
-    record Loaded() implements Command {}
+    /** @param avoidedIds the number of ids that the next new schema skips */
+    record Loaded(int avoidedIds) implements Command {}
 
     record Execute<T>(Function<Changes, T> function, ReplyHandle<Outcome<T>> reply) implements Command {}
 
@@ -63,9 +66,11 @@ final class RegistryShard implements CoordinatorShard<RegistryShard.Command, Reg
 
     @Override
     public CoordinatorResult<Command, RegistryRecord> decide(Command command, Timestamps now) {
-        Changes changes = new Changes(state(), now.wallMs());
+        Changes changes = new Changes(state(), now.wallMs(), lastAvoidedId);
         return switch (command) {
-            case Loaded _ -> {
+            case Loaded(int avoidedIds) -> {
+                long last = (long) state().highestKnownId() + avoidedIds;
+                lastAvoidedId = last < Integer.MAX_VALUE ? (int) last : 0;
                 if (mayHaveLostIds) {
                     changes.skipId(); // writes the counters, before compaction hides the missing offsets
                 }

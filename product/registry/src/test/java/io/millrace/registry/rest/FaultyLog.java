@@ -49,6 +49,15 @@ final class FaultyLog implements ShardLog, AutoCloseable {
 
     /** @param isGivenUp selects the offsets that have an empty batch in place of their record */
     FaultyLog(List<SimpleRecord> records, IntPredicate isGivenUp, int batchBytesMax, StateBudget budget) {
+        this(records, isGivenUp, batchBytesMax, budget, ClusterImage.EMPTY);
+    }
+
+    FaultyLog(
+            List<SimpleRecord> records,
+            IntPredicate isGivenUp,
+            int batchBytesMax,
+            StateBudget budget,
+            ClusterImage image) {
         this.isGivenUp = isGivenUp;
         this.records = new CopyOnWriteArrayList<>(records);
         WakeTimer atOnce = (_, task) -> {
@@ -58,8 +67,8 @@ final class FaultyLog implements ShardLog, AutoCloseable {
         ShardEnvironment environment = new ShardEnvironment(
                         this, () -> new Timestamps(1, 1), atOnce, Runnable::run, Runnable::run)
                 .limitedBy(budget);
-        coordinator = new RegistryCoordinator(
-                "schemas", environment, new ShardLimits(100, () -> batchBytesMax), () -> ClusterImage.EMPTY);
+        coordinator =
+                new RegistryCoordinator("schemas", environment, new ShardLimits(100, () -> batchBytesMax), () -> image);
         api = new RegistryApi(coordinator, StandbyGuard.NONE);
         coordinator.onElection(0, 0);
     }

@@ -75,7 +75,7 @@ final class StepExecutor {
             case Step.ReadQueues each -> with(topics.queues(each.topics()), each.then());
             case Step.CopyPolicies each ->
                 after(() -> topics.copyPolicies(each.wanted(), each.replaced()), each.then());
-            case Step.FindSchemaChange each -> with(topics.hasSchemaChange(), each.then());
+            case Step.FindSchemaChange each -> with(topics.schemaState(), each.then());
             case Step.CopySchemas each -> copySchemas(each);
         };
     }

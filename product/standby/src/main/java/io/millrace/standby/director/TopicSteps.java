@@ -165,8 +165,8 @@ final class TopicSteps {
         }
     }
 
-    boolean hasSchemaChange() {
-        return schemas.get().hasChanges();
+    Step.SchemaState schemaState() {
+        return new Step.SchemaState(schemas.get().hasChanges(), schemas.get().refusedIds());
     }
 
     /** Returns whether there was a change to copy. */

@@ -36,6 +36,8 @@ public final class Findings {
 
     List<String> groupsBehind = List.of();
 
+    List<Integer> refusedSchemaIds = List.of();
+
     /** See {@link PurgedRecords}. */
     Map<TopicPartition, CopyGap> purged = Map.of();
 
@@ -101,6 +103,7 @@ public final class Findings {
         copy.notes = notes;
         copy.stopped = stopped;
         copy.groupsBehind = groupsBehind;
+        copy.refusedSchemaIds = refusedSchemaIds;
         copy.purged = purged;
         copy.peerState = peerState;
         copy.peerProblem = peerProblem;

@@ -12,8 +12,9 @@ final class SchemaFollowing {
      * no count yet, and no record.
      */
     static Step copy(Situation at, Supplier<Step> then) {
-        return new Step.FindSchemaChange(hasChanged -> {
-            if (!hasChanged) {
+        return new Step.FindSchemaChange(state -> {
+            at.found.refusedSchemaIds = state.refusedIds();
+            if (!state.hasChanged()) {
                 return then.get();
             }
             return at.progress().count() == 0 ? store(at, then) : afterCount(at, () -> store(at, then));

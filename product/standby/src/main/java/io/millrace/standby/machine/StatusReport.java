@@ -101,8 +101,19 @@ public final class StatusReport {
                 problem.equals(failure) && hasRefusedLogin(now, found),
                 topics,
                 found.groupsBehind,
+                schemaProblem(found.refusedSchemaIds),
                 refusals,
                 StandbyStatus.NO_STANDBY.peer());
+    }
+
+    private static String schemaProblem(List<Integer> refusedIds) {
+        return refusedIds.isEmpty()
+                ? ""
+                : "The primary has not taken the schemas with these ids, which only this cluster has, so it cannot decode records with them: "
+                        + Amounts.firstOf(
+                                refusedIds.stream().map(String::valueOf).toList(), NAMES_MAX)
+                        + ". The log of this cluster has the reason. Restart the producers that use them, so that they register their schemas again."
+                        + " Then delete those versions permanently here, if no record needs them.";
     }
 
     private static String state(StandbyLink link, Findings found, String problem) {
@@ -146,7 +157,9 @@ public final class StatusReport {
         return (role.kind() == PairRole.Kind.DEPOSED
                         ? link.primaryAddress()
                                 + " was promoted by force, so this cluster takes no records. To follow it, run 'millrace standby create --from "
-                                + link.primaryAddress() + " --rewind'."
+                                + link.primaryAddress()
+                                + (StandbyLink.isSecured(link.primary()) ? " --from-config FILE" : "")
+                                + " --rewind'."
                         : "This cluster takes no records, because a planned switch to " + link.primaryAddress()
                                 + " is in progress.")
                 + ' '

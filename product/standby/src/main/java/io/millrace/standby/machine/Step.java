@@ -156,8 +156,13 @@ public sealed interface Step {
     /** @param replaced the policies of this cluster that are changed or removed if the wanted ones differ */
     record CopyPolicies(ClusterPolicies wanted, ClusterPolicies replaced, Supplier<Step> then) implements Step {}
 
-    /** @param then gets whether the primary has changed its schemas since they were last copied */
-    record FindSchemaChange(Function<Boolean, Step> then) implements Step {}
+    record FindSchemaChange(Function<SchemaState, Step> then) implements Step {}
+
+    /**
+     * @param hasChanged whether the primary has changed its schemas since they were last copied
+     * @param refusedIds those of this cluster's schemas that the primary lacks, and did not take at that copy
+     */
+    record SchemaState(boolean hasChanged, List<Integer> refusedIds) {}
 
     /**
      * @param replaces whether the primary's schema replaces another one under the same id

@@ -67,6 +67,7 @@ public record DescribeStandbyOperation(Supplier<StandbyStatus> local) implements
                 status.groupsBehind().stream()
                         .filter(group -> context.access().allows(AclOperation.DESCRIBE, ResourceType.GROUP, group))
                         .toList(),
+                status.schemaProblem(),
                 mayPromote ? status.refusals() : List.of(),
                 mayPromote ? peer : new StandbyStatus.Peer(peer.state(), peer.address(), ""));
     }

@@ -109,8 +109,7 @@ public record CompactionChanges(MetadataLog metadata, EffectiveConfig config, Ex
 
     /** Only a cluster that some standby has copied needs them. */
     private static boolean needsEntries(ClusterImage image) {
-        return StandbyMarks.storesRoles(image)
-                && !image.state().keys(StateParts.COPY_COUNTS).isEmpty();
+        return StandbyMarks.storesRoles(image) && StandbyMarks.hasHadStandby(image);
     }
 
     private static List<StateChange<?, ?>> entries(

@@ -131,7 +131,7 @@ final class ModelSteps {
             case Step.ReadPolicies each -> with(ClusterPolicies.NONE, each.then());
             case Step.ReadQueues each -> with(queues(each.topics()), each.then());
             case Step.CopyPolicies each -> each.then();
-            case Step.FindSchemaChange each -> with(hasSchemaChange(), each.then());
+            case Step.FindSchemaChange each -> with(schemaState(), each.then());
             case Step.CopySchemas each -> copySchemas(each);
         };
     }
@@ -183,8 +183,8 @@ final class ModelSteps {
                         Optional.empty());
     }
 
-    private boolean hasSchemaChange() {
-        return pair.hasSchemaConflict || other().disk.schemas > own.disk.schemas;
+    private Step.SchemaState schemaState() {
+        return new Step.SchemaState(pair.hasSchemaConflict || other().disk.schemas > own.disk.schemas, List.of());
     }
 
     private Supplier<Step> copySchemas(Step.CopySchemas step) {

@@ -4,6 +4,7 @@ import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.compat.ForkedCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,26 +36,14 @@ class StandbySchemasIT {
 
             west.kill();
             east.write("orders", List.of("lost"));
-            east.millrace(
-                            "schema",
-                            "register",
-                            "orders-value",
-                            Files.writeString(files.resolve("a.avsc"), "\"string\"")
-                                    .toString())
-                    .assertSucceeded();
+            int lostId = register(east, files, "orders-value", "string");
             east.millrace("schema", "compatibility", "orders-value", "--set", "NONE")
                     .assertSucceeded();
             east.kill();
             west.startAgain();
             west.awaitStatus("what was written in the last");
             west.millrace("standby", "promote", "--force").assertSucceeded();
-            west.millrace(
-                            "schema",
-                            "register",
-                            "orders-value",
-                            Files.writeString(files.resolve("b.avsc"), "\"long\"")
-                                    .toString())
-                    .assertSucceeded();
+            assertThat(register(west, files, "orders-value", "long")).isGreaterThan(lostId);
             east.startAgain();
             east.awaitStatus("was promoted by force");
             assertThat(west.refusalToFollow(east)).contains("is the standby of this cluster");
@@ -84,7 +73,8 @@ class StandbySchemasIT {
                             .out())
                     .contains("long");
             for (Region region : List.of(east, west)) {
-                assertThat(region.millrace("schema", "show", "--id", "1").out())
+                assertThat(region.millrace("schema", "show", "--id", String.valueOf(lostId))
+                                .out())
                         .as("the schema that the failover had lost")
                         .contains("string");
             }
@@ -126,11 +116,47 @@ class StandbySchemasIT {
 
     /** Registers a primitive type under its own name, and returns the id. */
     private static int register(Region region, Path files, String type) throws IOException {
+        return register(region, files, type, type);
+    }
+
+    private static int register(Region region, Path files, String subject, String type) throws IOException {
         Path file = Files.writeString(files.resolve(type + ".avsc"), '"' + type + '"');
-        String json = region.millrace("schema", "register", type, file.toString(), "--json")
+        String json = region.millrace("schema", "register", subject, file.toString(), "--json")
                 .assertSucceeded()
                 .out();
         return new JsonMapper().readTree(json).required("id").intValue();
+    }
+
+    /** The standby may have copied a record with the lost id just before the primary failed. */
+    @Test
+    void primaryFromOlderDisksGivesNoLostIdToAnotherSchema(@TempDir Path files) throws IOException {
+        try (var east = Region.single("reuse-east");
+                var west = Region.single("reuse-west")) {
+            assertThat(register(east, files, "int")).isEqualTo(1);
+            west.follow(east);
+            west.awaitCut();
+            west.kill();
+            Path data = east.cluster().broker(0).home().resolve("data");
+            ForkedCommand.of("cp", "-a", data.toString(), data + "-earlier")
+                    .run()
+                    .assertSucceeded();
+            int lost = register(east, files, "string");
+
+            east.kill();
+            Files.move(data, data.resolveSibling("later"));
+            Files.move(Path.of(data + "-earlier"), data);
+            east.startAgain();
+            int next = register(east, files, "long");
+            west.startAgain();
+
+            assertThat(next).isNotEqualTo(lost);
+            Awaitility.await()
+                    .atMost(Region.LIMIT)
+                    .untilAsserted(() -> assertThat(west.millrace("schema", "show", "--id", String.valueOf(next))
+                                    .out())
+                            .contains("long"));
+            west.millrace("schema", "show", "--id", String.valueOf(lost)).assertFailed();
+        }
     }
 
     @Test

@@ -45,12 +45,29 @@ public final class DescribePrimaryCall {
          * @param other described with its progress, and before this one, because a standby raises both counts all the time
          */
         public boolean isOlderThanCopyIn(Primary other) {
-            return other.copiedCountAbove(count).isPresent();
+            return other.progress.filter(copied -> copied.isAheadOf(count)).isPresent();
         }
 
-        /** Returns the count that this cluster remembers from its time as the standby, if the other cluster now has a lower one. */
-        public Optional<Long> copiedCountAbove(long otherCount) {
-            return progress.filter(copied -> copied.isAheadOf(otherCount)).map(CopyProgress::count);
+        /** Whether this cluster copies another one. A former primary does not, although it has a link. */
+        public boolean isStandby() {
+            return standing.map(present -> present.kind() == PairRole.Kind.STANDBY)
+                    .orElse(!standbyOf.isEmpty());
+        }
+
+        /**
+         * Returns sentences if this cluster must not follow that one, because one of the two has started from older disks. Their records and
+         * schemas can then differ anywhere. The older disks of a standby have nothing but copies.
+         */
+        public Optional<String> refusalToFollow(Primary other) {
+            if (other.isOlderThanCopyIn(this)) {
+                return Optional.of(StandbyStatus.LOST_HISTORY);
+            }
+            return !isStandby() && isOlderThanCopyIn(other)
+                    ? Optional.of(
+                            "This cluster has started from an older copy of its disks, so its records and schema ids can differ from the primary's anywhere."
+                                    + " If it has records that you need, save them with 'millrace backup PATH'."
+                                    + " Then start its brokers with empty data directories, and run 'millrace standby create' there without --rewind.")
+                    : Optional.empty();
         }
     }
 

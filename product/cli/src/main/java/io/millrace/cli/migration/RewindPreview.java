@@ -19,15 +19,10 @@ import org.apache.kafka.common.TopicPartition;
  * Counts the records that a rewind would put aside.
  *
  * @param own this cluster, with its role towards the primary
- * @param primary with its role towards this cluster, and its former progress
+ * @param primary with its role towards this cluster
  * @param status of this cluster
  */
 record RewindPreview(Primary own, Primary primary, StandbyStatus status) {
-    /** Whether this cluster has lost a state that the primary had copied. It then keeps none of its records. */
-    boolean isFromOlderDisks() {
-        return own.isOlderThanCopyIn(primary);
-    }
-
     /** Returns the numbers by topic, without the topics that lose nothing. */
     SortedMap<String, Long> surplus(OffsetReader offsets, Predicate<String> selection) {
         Map<TopicPartition, Long> shared = sharedEnds(selection);
@@ -51,7 +46,7 @@ record RewindPreview(Primary own, Primary primary, StandbyStatus status) {
                 for (int index = 0; index < topic.partitions(); index++) {
                     shared.put(
                             new TopicPartition(name, index),
-                            theirs.isEmpty() || isFromOlderDisks() ? 0 : sharedEnd(topic, theirs.get(), index));
+                            theirs.isEmpty() ? 0 : sharedEnd(topic, theirs.get(), index));
                 }
             }
         });

@@ -14,7 +14,6 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.client.AdminResponses;
 import io.millrace.client.ClusterAdmin;
 import io.millrace.client.OffsetReader;
-import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.migration.records.ClusterRegistry;
 import io.millrace.migration.schemas.SchemaMirror;
@@ -167,17 +166,15 @@ final class StandbyCreateCommand extends StandbySubcommand {
                         + " is Apache Kafka, or an older Millrace. Copy it with 'millrace migrate --from HOST:PORT'."));
         topics.selection().select(other.topics().keySet());
         requireDirection(own, other);
-        if (other.isOlderThanCopyIn(own)) {
-            throw CliException.failed("This cluster cannot follow " + from + ". " + StandbyStatus.LOST_HISTORY);
-        }
+        own.refusalToFollow(other).ifPresent(reason -> {
+            throw CliException.failed("This cluster cannot follow " + from + ". " + reason);
+        });
         return new RewindPreview(own, other, status(admin));
     }
 
     /** Refuses a primary that has other schemas under this cluster's ids. Returns empty if a running link compares them already. */
     private Optional<SchemaMirror> checkSchemas(ClusterAdmin admin, ClusterAdmin primary, Primary own) {
-        if (own.standing()
-                .map(standing -> standing.kind() == PairRole.Kind.STANDBY)
-                .orElse(!own.standbyOf().isEmpty())) {
+        if (own.isStandby()) {
             return Optional.empty();
         }
         var schemas = new SchemaMirror(new ClusterRegistry(primary), new ClusterRegistry(admin), this::warn);
@@ -281,14 +278,8 @@ final class StandbyCreateCommand extends StandbySubcommand {
                         : link.excluded());
         Map<String, Long> surplus = preview.surplus(new OffsetReader(admin), selection);
         if (!surplus.isEmpty()) {
-            if (preview.isFromOlderDisks()) {
-                err().println(
-                                "This cluster has started from older disks, so its records can differ from the primary's at any offset."
-                                        + " The rewind puts all of them aside, and copies each topic from its start. That needs disk space for both.");
-            }
-            String label =
-                    preview.isFromOlderDisks() ? "Records to put aside in " : "Records that only this cluster has in ";
-            surplus.forEach((topic, records) -> err().println(label + topic + ": " + records));
+            surplus.forEach((topic, records) ->
+                    err().println("Records that only this cluster has in " + topic + ": " + records));
             err().println(
                             "The numbers include the markers of transactions. The brokers keep the records as unknown logs, one for each partition. That of a compacted topic also has the records that both clusters have. 'millrace topic unknown' names them, and 'millrace topic adopt ID --as NAME' makes a topic of each."
                                     + " Records in tiered storage cannot be put aside: such a topic keeps them and stops, and 'millrace standby status' names it.");

@@ -6,7 +6,6 @@ import io.millrace.api.standby.DescribePrimaryCall.Primary;
 import io.millrace.api.standby.DescribePrimaryCall.Source;
 import io.millrace.api.standby.DescribePrimaryCall.Standing;
 import io.millrace.api.standby.StandbyStatus;
-import io.millrace.metadata.standby.CopyProgress;
 import io.millrace.metadata.standby.PairRole.Kind;
 import io.millrace.metadata.standby.RoleEpoch;
 import java.util.List;
@@ -45,15 +44,6 @@ class RewindPreviewTest {
         assertThat(preview(Kind.STANDBY, OF_FORMER, OF_PROMOTED, List.of(waiting))
                         .sharedEnds(_ -> true))
                 .isEqualTo(Map.of(ORDERS, 5L));
-    }
-
-    @Test
-    void formerPrimaryFromOlderDisksKeepsNoRecord() {
-        var copied = new CopyProgress("id", 1, 0, List.of(), 0);
-        var promoted = new Primary("other", "", OF_PROMOTED, List.of(), 0, 0, Optional.of(copied), Optional.empty());
-        var preview = new RewindPreview(cluster("other", Kind.DEPOSED, OF_FORMER), promoted, StandbyStatus.NO_STANDBY);
-
-        assertThat(preview.sharedEnds("orders"::equals)).isEqualTo(Map.of(ORDERS, 0L));
     }
 
     private static RewindPreview preview(

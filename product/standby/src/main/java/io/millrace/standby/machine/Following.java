@@ -184,26 +184,12 @@ final class Following {
                                 () -> topics.update(
                                         primary,
                                         wanted,
-                                        () -> policies.copy(
-                                                primary,
-                                                () -> endOlderDisks(primary, () -> {
-                                                    metadataDueMs = at.now.steadyMs() + METADATA_INTERVAL_MS;
-                                                    return at.link.phase() == StandbyLink.Phase.FOLLOWING
-                                                            ? cleanupLimits.raise(topics.running(primary), then)
-                                                            : then.get();
-                                                }))))));
-    }
-
-    /**
-     * A former primary from older disks takes the count that the other cluster remembers, once it has no log from those disks. Otherwise that
-     * cluster could not follow it after the next failover.
-     */
-    private Step endOlderDisks(Primary primary, Supplier<Step> then) {
-        List<StateChange<?, ?>> changes = TopicAdoption.lostCount(at, primary).stream()
-                .filter(_ -> !TopicAdoption.hasSharedTopics(at, primary))
-                .<StateChange<?, ?>>map(count -> StateParts.COPY_COUNTS.set(primary.clusterId(), count))
-                .toList();
-        return at.store(changes, then);
+                                        () -> policies.copy(primary, () -> {
+                                            metadataDueMs = at.now.steadyMs() + METADATA_INTERVAL_MS;
+                                            return at.link.phase() == StandbyLink.Phase.FOLLOWING
+                                                    ? cleanupLimits.raise(topics.running(primary), then)
+                                                    : then.get();
+                                        })))));
     }
 
     /** Adds the topics that leaders have stopped to those that this machine has. */

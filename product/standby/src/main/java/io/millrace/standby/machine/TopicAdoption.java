@@ -113,7 +113,7 @@ record TopicAdoption(
                         .map(partition -> CopyQueries.uploaded(at.image(), topic, partition.partition()))
                         .toList(),
                 isSelected.test(topic.name()),
-                lostCount(at, primary).isPresent());
+                isFromOlderDisks());
         Optional<DescribePrimaryCall.Source> source =
                 Optional.ofNullable(primary.topics().get(topic.name()));
         return new Decided(
@@ -130,18 +130,9 @@ record TopicAdoption(
         return uncompacted.contains(topic) ? TopicStep.Compaction.ONLY_HERE : TopicStep.Compaction.BOTH;
     }
 
-    /** Returns the count that the primary remembers from its time as the standby, if this cluster has since started from older disks. */
-    static Optional<Long> lostCount(Situation at, Primary primary) {
-        return primary.copiedCountAbove(Descriptions.count(at.image(), primary.clusterId()));
-    }
-
-    /** Whether a topic of this cluster is no copy, but would keep some of its records if it became one. */
-    static boolean hasSharedTopics(Situation at, Primary primary) {
-        return CopyQueries.marked(at.image(), mark -> !mark.isCopy()).stream()
-                .anyMatch(topic -> Optional.ofNullable(primary.topics().get(topic.name()))
-                        .filter(source -> TopicStep.sharesHistory(
-                                topic.id().toString(), StandbyMarks.of(at.image(), topic.name()), source))
-                        .isPresent());
+    private boolean isFromOlderDisks() {
+        long count = Descriptions.count(at.image(), primary.clusterId());
+        return primary.progress().filter(copied -> copied.isAheadOf(count)).isPresent();
     }
 
     private static List<TopicImage> usedCopies(List<Decided> decided) {

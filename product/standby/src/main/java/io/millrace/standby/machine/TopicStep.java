@@ -47,7 +47,7 @@ sealed interface TopicStep {
             boolean isSelected,
             boolean isFromOlderDisks) {
         boolean sharesHistory(DescribePrimaryCall.Source source) {
-            return TopicStep.sharesHistory(id, mark, source);
+            return source.promotedFrom().equals(id) || isPromotedFrom(mark, source);
         }
 
         /** Returns the offset up to which both have the same records. The later promotion counts, which has the higher leader epoch. */
@@ -56,11 +56,6 @@ sealed interface TopicStep {
                     ? mark.rewind().endOf(index, -1).orElse(0)
                     : source.sharedEnd(id, index);
         }
-    }
-
-    /** Whether a topic of this cluster and one of the primary have been copies of each other. */
-    static boolean sharesHistory(String id, CopyMark mark, DescribePrimaryCall.Source source) {
-        return source.promotedFrom().equals(id) || isPromotedFrom(mark, source);
     }
 
     private static boolean isPromotedFrom(CopyMark mark, DescribePrimaryCall.Source source) {
@@ -95,17 +90,19 @@ sealed interface TopicStep {
     }
 
     private static TopicStep rewind(Local local, DescribePrimaryCall.Source source, long surplus, boolean mayTruncate) {
+        boolean hasRecords = local.ends().stream().anyMatch(end -> end > 0);
+        if (local.isFromOlderDisks() && hasRecords) {
+            return new Conflict("This cluster has started from older disks, so its records can differ at any offset."
+                    + StatusReport.ADVICE_FOR_STOPS);
+        }
         if (surplus > 0 && !mayTruncate) {
             return new Conflict("Records here that the primary lacks: " + surplus
                     + ". To put them aside and copy the topic, run 'millrace standby create --from HOST:PORT' again with "
                     + StandbyStatus.REWIND_OPTION + '.');
         }
-        boolean mayLackRecords = (local.compaction() == Compaction.ONLY_HERE || local.isFromOlderDisks())
-                && local.ends().stream().anyMatch(end -> end > 0);
+        boolean mayLackRecords = local.compaction() == Compaction.ONLY_HERE && hasRecords;
         if (mayLackRecords && !mayTruncate) {
-            return new Conflict((local.isFromOlderDisks()
-                            ? "This cluster has started from older disks, so its records can differ at any offset."
-                            : "This cluster has compacted it, and the primary does not.")
+            return new Conflict("This cluster has compacted it, and the primary does not."
                     + " To copy it from its start, run 'millrace standby create --from HOST:PORT' again with "
                     + StandbyStatus.REWIND_OPTION + '.');
         }

@@ -70,6 +70,13 @@ class TopicStepTest {
     }
 
     @Test
+    void stopsATopicWithRecordsFromOlderDisks() {
+        var local =
+                new TopicStep.Local("ours", HELD, 3, TopicStep.Compaction.NONE, List.of(5L), List.of(0L), true, true);
+        assertThat(TopicStep.of(local, PROMOTED, true).toString()).contains("has started from older disks");
+    }
+
+    @Test
     void stopsIfDivergedRecordsAreInTheBucket() {
         assertThat(TopicStep.of(local(HELD, 9, false, 6, true), PROMOTED, true).toString())
                 .contains("in the bucket");

@@ -85,8 +85,8 @@ class OlderDisksTest extends PairCase {
 
     /** Its last record could be equal by chance, compacted or purged, so the comparison of a leader proves nothing. */
     @ParameterizedTest
-    @CsvSource({"compact, true, 0", "compact, false, 2", "delete, true, 0", "delete, false, 2"})
-    void rewindCopiesAnEqualTopicFromItsStartOnlyAfterOlderDisks(String policy, boolean hasOlderDisks, long keptEnd) {
+    @CsvSource({"compact, true", "compact, false", "delete, true", "delete, false"})
+    void rewindIsRefusedOnlyAfterOlderDisks(String policy, boolean hasOlderDisks) {
         var table = new TopicPartition("table", 0);
         east.createTopic("table", 1, Map.of(TopicConfig.CLEANUP_POLICY_CONFIG, policy));
         assertThat(east.write(table, ModelLog.NO_TRANSACTION)).isTrue();
@@ -101,11 +101,15 @@ class OlderDisksTest extends PairCase {
         pair.promote(west, new PromoteStandbyCall.Request(true));
         run(west);
 
-        pair.create(east, List.of(), 60_000, true);
-        run(east);
-
-        assertThat(east.mark("table").rewind().offsets()).containsExactly(keptEnd);
-        assertThat(east.log(table).entries).isEqualTo(west.log(table).entries);
+        if (hasOlderDisks) {
+            assertThatThrownBy(() -> pair.create(east, List.of(), 60_000, true))
+                    .hasMessageContaining("This cluster has started from an older copy of its disks");
+        } else {
+            pair.create(east, List.of(), 60_000, true);
+            run(east);
+            assertThat(east.mark("table").rewind().offsets()).containsExactly(2L);
+            assertThat(east.log(table).entries).isEqualTo(west.log(table).entries);
+        }
     }
 
     @Test
@@ -255,40 +259,23 @@ class OlderDisksTest extends PairCase {
         assertThatThrownBy(() -> pair.create(west, List.of(), 60_000, true)).hasMessage(StandbyStatus.LOST_HISTORY);
     }
 
-    /** A topic outside the link keeps east from taking the count that west remembers. */
+    /** The disks have only copies, although the cluster has been the primary since then. */
     @Test
-    void plannedSwitchLetsAPromotedClusterFollowItsRewoundPrimary() {
-        east.createTopic("left", 1, Map.of());
-        assertThat(east.write(new TopicPartition("left", 0), ModelLog.NO_TRANSACTION))
-                .isTrue();
-        replaceLastRecord();
-        pair.promote(west, new PromoteStandbyCall.Request(true));
+    void standbyFromDisksFromBeforeASwitchFollowsAgain() {
         run(west);
-        pair.create(east, List.of(ORDERS.topic()), 60_000, true);
-        run(east);
-        assertThat(SimulatedPair.hasOlderPrimary(west)).isTrue();
-
-        pair.promote(east, new PromoteStandbyCall.Request(false));
-        run(east);
-
-        assertThat(west.role().kind()).isEqualTo(PairRole.Kind.STANDBY);
-        assertThat(SimulatedPair.hasOlderPrimary(west)).isFalse();
-    }
-
-    @Test
-    void rewoundPrimaryNoLongerCountsAsOlderAfterTheNextFailover() {
-        replaceLastRecord();
-        pair.promote(west, new PromoteStandbyCall.Request(true));
-        run(west);
-        pair.create(east, List.of(), 60_000, true);
-        run(east);
-        pair.promote(east, new PromoteStandbyCall.Request(true));
-        run(east);
-
-        pair.create(west, List.of(), 60_000, true);
+        ModelDisk older = west.disk.copy();
+        for (ModelCluster promoted : List.of(west, east)) {
+            pair.promote(promoted, new PromoteStandbyCall.Request(false));
+            run(promoted);
+            assertThat(promoted.write(ORDERS, ModelLog.NO_TRANSACTION)).isTrue();
+            run(promoted.other());
+        }
+        pair.startFromOlderDisks(west, older);
         run(west);
 
-        assertThat(west.director.status().refusals()).isEmpty();
-        assertThat(west.mark(ORDERS.topic()).rewind().offsets()).containsExactly(2L);
+        pair.create(west, List.of(), 60_000, false);
+        run(west);
+
+        assertThat(west.log(ORDERS).entries).hasSize(3).isEqualTo(east.log(ORDERS).entries);
     }
 }

@@ -33,8 +33,9 @@ record PairRecovery(SimulatedPair pair, List<String> included) {
                 pair.checks.checkGroups(standby.get().other());
                 return;
             }
-            if (pair.clusters().stream().allMatch(SimulatedPair::hasOlderPrimary)) {
-                return; // each has lost what the other has copied, so one has to start empty, as a new cluster
+            if (pair.clusters().stream()
+                    .allMatch(cluster -> SimulatedPair.refusalToFollow(cluster).isPresent())) {
+                return; // after older disks, one has to start empty, as a new cluster
             }
             repair();
         }

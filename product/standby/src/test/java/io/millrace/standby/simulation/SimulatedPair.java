@@ -79,12 +79,16 @@ final class SimulatedPair {
         return standby.link().isPresent() && hasOlderPrimary(standby);
     }
 
-    /** Compares the counts as {@code standby create} does. */
     static boolean hasOlderPrimary(ModelCluster standby) {
-        ModelCluster primary = standby.other();
-        return Descriptions.of(primary.image(), new DescribePrimaryCall.Request(false, standby.id, true))
-                .isOlderThanCopyIn(
-                        Descriptions.of(standby.image(), new DescribePrimaryCall.Request(false, primary.id, true)));
+        return describe(standby.other()).isOlderThanCopyIn(describe(standby));
+    }
+
+    static Optional<String> refusalToFollow(ModelCluster standby) {
+        return describe(standby).refusalToFollow(describe(standby.other()));
+    }
+
+    private static DescribePrimaryCall.Primary describe(ModelCluster cluster) {
+        return Descriptions.of(cluster.image(), new DescribePrimaryCall.Request(false, cluster.other().id, true));
     }
 
     void trace(Supplier<String> event) {
@@ -108,9 +112,9 @@ final class SimulatedPair {
                 || (standby.other().link().isPresent() && standby.link().isEmpty())) {
             throw new PolicyViolationException("The other cluster does not answer, or is the standby of this one.");
         }
-        if (hasOlderPrimary(standby)) {
-            throw new PolicyViolationException(StandbyStatus.LOST_HISTORY);
-        }
+        refusalToFollow(standby).ifPresent(reason -> {
+            throw new PolicyViolationException(reason);
+        });
         String key = CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG;
         var link = new StandbyLink(
                 standby.other().id,

@@ -170,6 +170,20 @@ class StandbyOlderDisksIT {
                             .err())
                     .contains("were deleted here: table.");
             assertThat(standby.read("orders")).containsExactly("a", "lost");
+
+            standby.millrace("standby", "promote", "--force", "--yes", "--allow-partial-transactions")
+                    .assertSucceeded();
+            primary.awaitStatus("was promoted by force");
+            assertThat(primary.millrace(
+                                    "standby",
+                                    "create",
+                                    "--from",
+                                    standby.cluster().bootstrap(),
+                                    "--rewind",
+                                    "--yes")
+                            .assertFailed()
+                            .err())
+                    .contains("This cluster has started from an older copy of its disks", "empty data directories");
         }
     }
 }

@@ -166,6 +166,9 @@ final class StandbyCreateCommand extends StandbySubcommand {
                         + " is Apache Kafka, or an older Millrace. Copy it with 'millrace migrate --from HOST:PORT'."));
         topics.selection().select(other.topics().keySet());
         requireDirection(own, other);
+        if (!other.standbyOf().isEmpty() && !other.standbyOf().equals(own.clusterId())) {
+            requireNotReplaced(status(primary));
+        }
         own.refusalToFollow(other).ifPresent(reason -> {
             throw CliException.failed("This cluster cannot follow " + from + ". " + reason);
         });
@@ -231,6 +234,17 @@ final class StandbyCreateCommand extends StandbySubcommand {
                                         && settings.excluded().isEmpty())
                         ? ""
                         : " Other copies that exist already go on, until you delete them here.");
+    }
+
+    /** A cluster that another one has replaced gets no records, although its standby would look healthy. */
+    private void requireNotReplaced(StandbyStatus ofPrimary) {
+        if (ofPrimary.problem().endsWith(StandbyStatus.ROLE_BACK_ADVICE)) {
+            throw CliException.failed(
+                    from + " takes no records, because it has given its role to the cluster that was at "
+                            + ofPrimary.primaryAddress()
+                            + ". Follow that cluster instead. If that cluster is gone, first run 'millrace standby promote --force' on "
+                            + from + '.');
+        }
     }
 
     private void requireDirection(Primary own, Primary other) {

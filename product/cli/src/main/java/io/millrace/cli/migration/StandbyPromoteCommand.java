@@ -179,8 +179,10 @@ final class StandbyPromoteCommand extends StandbySubcommand {
         }
         if (isForced) {
             return "Its copies are now ordinary topics, which it keeps. If the promotion has removed records of incomplete transactions, 'millrace topic unknown' lists them."
-                    + " When the old primary returns, run this there:\n"
-                    + "  millrace standby create --from THIS-CLUSTER --rewind" + options(before.selection());
+                    + (before.problem().equals(StandbyStatus.LOST_HISTORY)
+                            ? " The old primary has older disks, so start it with empty data directories, and run this there:\n  millrace standby create --from THIS-CLUSTER"
+                            : " When the old primary returns, run this there:\n  millrace standby create --from THIS-CLUSTER --rewind")
+                    + options(before.selection());
         }
         return before.primaryAddress()
                 + (watch.awaitFollower(followLimit())

@@ -494,12 +494,12 @@ class SchemaMirrorTest {
         SchemaMirror mirror = mirror();
 
         follow(mirror);
-        assertThat(mirror.refusedIds()).containsExactly(2);
+        assertThat(mirror.refusedVersions()).containsExactly("version 1 of subject 'b' with the id 2");
 
         assertThat(send(standby, "DELETE", "/subjects/b?permanent=true", "").status())
                 .isEqualTo(200);
         follow(mirror);
-        assertThat(mirror.refusedIds()).isEmpty();
+        assertThat(mirror.refusedVersions()).isEmpty();
     }
 
     @Test
@@ -516,13 +516,39 @@ class SchemaMirrorTest {
                 warnings::add);
 
         follow(mirror);
-        assertThat(mirror.refusedIds()).containsExactly(1);
+        assertThat(mirror.refusedVersions()).containsExactly("version 1 of subject 'a' with the id 1");
 
         refuses.set(false);
         assertThat(register("c", 1, "").status()).isEqualTo(200);
         follow(mirror);
-        assertThat(mirror.refusedIds()).isEmpty();
+        assertThat(mirror.refusedVersions()).isEmpty();
         assertThat(meaning(primary, 1)).isEqualTo(meaning(1));
+    }
+
+    @Test
+    void fullStandbyFollowsDeletionsSoThatRoomCanBeMade() {
+        assertThat(register("a", 1, "").status()).isEqualTo(200);
+        var isFull = new AtomicBoolean();
+        var mirror = new SchemaMirror(
+                primary,
+                request -> isFull.get() && request.body().contains("\"schema\"")
+                        ? new RegistryResponse(422, "{\"error_code\": 42205, \"message\": \"The registry is full.\"}")
+                        : standby.send(request),
+                warnings::add);
+        follow(mirror);
+        isFull.set(true);
+        assertThat(register("b", 1, "").status()).isEqualTo(200);
+        purge("/subjects/a");
+
+        assertThatThrownBy(() -> mirror.copyChanges(false))
+                .hasMessageContainingAll("is full", "To make room")
+                .hasMessageNotContaining("empty data directories");
+
+        assertThat(send(standby, "DELETE", "/subjects/a?permanent=true", "").status())
+                .isEqualTo(200);
+        isFull.set(false);
+        follow(mirror);
+        assertThat(view(standby)).isEqualTo(view(primary));
     }
 
     /** Copies as a link does, until nothing is left. */

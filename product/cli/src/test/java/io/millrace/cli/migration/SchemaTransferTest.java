@@ -190,7 +190,7 @@ class SchemaTransferTest {
                 "restore " + file,
                 "migrate --once --from " + source.bootstrap() + " --from-registry " + source.registryUrl())) {
             assertThat(target.run(ExitCode.FAILED, command))
-                    .contains("shop/money", "id 1", "another schema", "--no-schemas");
+                    .contains("shop/money", "id 1", "another schema", "gives wrong values", "--no-schemas");
         }
 
         assertThat(target.run("topic list")).doesNotContain("orders");

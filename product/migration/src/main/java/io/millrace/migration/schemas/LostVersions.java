@@ -14,8 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -31,7 +29,7 @@ final class LostVersions {
     private final Map<Version, Integer> ids = new HashMap<>();
 
     private final Set<Integer> offeredIds = new HashSet<>();
-    private final SortedSet<Integer> refusedIds = new TreeSet<>();
+    private final Set<Integer> refusedIds = new HashSet<>();
 
     /** @param knownIds those that the primary has or has had */
     LostVersions(RegistryClient primary, Set<Integer> knownIds, Consumer<String> warnings) {
@@ -87,7 +85,13 @@ final class LostVersions {
         return Sets.difference(offeredIds, refusedIds).immutableCopy();
     }
 
-    List<Integer> refusedIds() {
-        return List.copyOf(refusedIds);
+    /** Returns a label for each version with a schema that the primary has not taken. */
+    List<String> refusedVersions() {
+        return ids.entrySet().stream()
+                .filter(each -> refusedIds.contains(each.getValue()))
+                .map(each -> "version " + each.getKey().number() + " of subject '"
+                        + each.getKey().subject() + "' with the id " + each.getValue())
+                .sorted()
+                .toList();
     }
 }

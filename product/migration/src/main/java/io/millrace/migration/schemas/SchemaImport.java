@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.formats.registry.RegistryClient;
+import io.millrace.formats.registry.RegistryErrorException;
 import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryTransport;
 import io.millrace.formats.schema.JsonProblems;
@@ -24,14 +25,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the pages of an export to the registry of the target. Existing versions stay, so any part can be repeated. Used by one thread. */
 public final class SchemaImport {
-    private static final String ADVICE =
-            "Correct that and run the command again, or leave the schemas out with --no-schemas.";
-    private static final String STANDBY_ADVICE =
-            "If an id has two meanings, this cluster would misread copied records. Back it up, start it with empty data directories, and make it the standby again. "
-                    + "A cluster that was never part of this pair can instead delete its own schema permanently, if no record needs it.";
     private static final JsonMapper JSON = new JsonMapper();
 
     /** The source may have assigned further ids after it was last read, and clients and other systems still have them. */
@@ -201,11 +198,26 @@ public final class SchemaImport {
             throw RegistryUnavailableException.orRefusal(
                     "copy the schemas to the " + (purpose == Purpose.STANDBY ? "standby" : "target"),
                     e,
-                    switch (purpose) {
-                        case STANDBY -> STANDBY_ADVICE;
-                        case RESTORE_CLUSTER, RESTORE_TOPICS, MIGRATE -> ADVICE;
-                    });
+                    advice(isConflict(e)));
         }
+    }
+
+    static boolean isConflict(@Nullable Throwable failure) {
+        return failure instanceof RegistryErrorException error
+                && error.errorCode() == RegistryErrorException.IMPORT_CONFLICT;
+    }
+
+    private String advice(boolean isConflict) {
+        if (purpose == Purpose.STANDBY) {
+            return isConflict
+                    ? "This cluster would misread copied records. Back it up, start it with empty data directories, and make it the standby again. "
+                            + "A cluster that was never part of this pair can instead delete its own schema permanently, if no record needs it."
+                    : "To make room in a standby, delete subjects permanently on the primary, and then do the same in the standby, which only soft-deletes them.";
+        }
+        return isConflict
+                ? "The target could decode the copied records with its own schemas, which gives wrong values. Copy them to a cluster without schemas instead, such as a new one. "
+                        + "Only for topics whose records have no schema ids, choose them with --topic and add --no-schemas."
+                : "Correct that and run the command again, or leave the schemas out with --no-schemas.";
     }
 
     public boolean isEmpty() {

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Lists;
 import io.millrace.formats.registry.ImportPages;
 import io.millrace.formats.registry.RegistryClient;
-import io.millrace.formats.registry.RegistryErrorException;
 import io.millrace.formats.registry.RegistryExport;
 import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryTransport;
@@ -38,7 +37,7 @@ public final class SchemaMirror {
     /** The ids that the primary has or has had. */
     private final Set<Integer> idsOfPrimary = new HashSet<>();
 
-    private List<Integer> refusedIds = List.of();
+    private List<String> refusedVersions = List.of();
 
     /** The standby's revision when the primary was last offered its schemas. */
     private long offeredRevision = NO_REVISION;
@@ -97,15 +96,16 @@ public final class SchemaMirror {
 
     /** Whether {@link #copyChanges} would find a change. Changes no registry. */
     public boolean hasChanges() {
-        if (!refusedIds.isEmpty() && counters(own, "standby", offeredRevision).revision() != offeredRevision) {
+        if (!refusedVersions.isEmpty()
+                && counters(own, "standby", offeredRevision).revision() != offeredRevision) {
             copiedRevision = NO_REVISION; // the refused schemas may have been deleted here
         }
         return counters(source, "primary", copiedRevision).revision() != copiedRevision;
     }
 
-    /** Returns the ids of the schemas that only the standby has, because the primary did not take them at the last copy. */
-    public List<Integer> refusedIds() {
-        return refusedIds;
+    /** Returns labels of the versions that only the standby has, because the primary did not take them at the last copy. */
+    public List<String> refusedVersions() {
+        return refusedVersions;
     }
 
     private static RegistryExport.Counters counters(RegistryClient registry, String cluster, long knownRevision) {
@@ -118,8 +118,7 @@ public final class SchemaMirror {
 
     /** Whether a failure of {@link #copyChanges} means that an id stands for different schemas in the two clusters. */
     public static boolean isConflict(MigrationException failure) {
-        return failure.getCause() instanceof RegistryErrorException error
-                && error.errorCode() == RegistryErrorException.IMPORT_CONFLICT;
+        return SchemaImport.isConflict(failure.getCause());
     }
 
     /**
@@ -128,21 +127,40 @@ public final class SchemaMirror {
      * @param replaces whether the primary's schema replaces another one under the same id. Otherwise that is refused as a {@link #isConflict conflict}
      */
     public boolean copyChanges(boolean replaces) {
-        Optional<RegistryExport<List<Entry>>> export = readPrimary(copiedRevision, page -> copy(page, replaces));
+        List<MigrationException> refusals = new ArrayList<>();
+        Optional<RegistryExport<List<Entry>>> export =
+                readPrimary(copiedRevision, page -> copy(page, replaces, refusals));
         export.ifPresent(copied -> {
             Set<Entry> wanted = new HashSet<>();
             copied.pages().forEach(wanted::addAll);
             wanted.forEach(entry -> idsOfPrimary.add(entry.id()));
             reserveInPrimary();
             removeOthers(wanted);
+            if (!refusals.isEmpty()) {
+                throw refusals.getFirst();
+            }
             copiedRevision = copied.revision();
         });
         return export.isPresent();
     }
 
-    private List<Entry> copy(String text, boolean replaces) {
+    /**
+     * A full registry still has to follow the primary's deletions, because an operator can remove only soft-deleted versions from it.
+     *
+     * @param refusals gets the first refusal other than a conflict. Later pages are then only read
+     */
+    private List<Entry> copy(String text, boolean replaces, List<MigrationException> refusals) {
         ObjectNode page = target.parse(text);
-        write(page, replaces);
+        try {
+            if (refusals.isEmpty()) {
+                write(page, replaces);
+            }
+        } catch (MigrationException e) {
+            if (isConflict(e)) {
+                throw e;
+            }
+            refusals.add(e);
+        }
         return entries(page);
     }
 
@@ -184,7 +202,7 @@ public final class SchemaMirror {
                 .filter(entry -> !wanted.contains(entry))
                 .toList();
         idsOfPrimary.addAll(lost.settledIds());
-        refusedIds = lost.refusedIds();
+        refusedVersions = lost.refusedVersions();
         for (List<Entry> part : Lists.partition(
                 others.stream().filter(entry -> !entry.isDeleted()).toList(), REMOVALS_PER_PAGE)) {
             ObjectNode page = JsonNodeFactory.instance.objectNode();

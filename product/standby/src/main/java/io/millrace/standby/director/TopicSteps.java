@@ -166,7 +166,7 @@ final class TopicSteps {
     }
 
     Step.SchemaState schemaState() {
-        return new Step.SchemaState(schemas.get().hasChanges(), schemas.get().refusedIds());
+        return new Step.SchemaState(schemas.get().hasChanges(), schemas.get().refusedVersions());
     }
 
     /** Returns whether there was a change to copy. */

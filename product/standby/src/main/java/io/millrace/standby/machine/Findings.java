@@ -36,7 +36,7 @@ public final class Findings {
 
     List<String> groupsBehind = List.of();
 
-    List<Integer> refusedSchemaIds = List.of();
+    List<String> refusedVersions = List.of();
 
     /** See {@link PurgedRecords}. */
     Map<TopicPartition, CopyGap> purged = Map.of();
@@ -103,7 +103,7 @@ public final class Findings {
         copy.notes = notes;
         copy.stopped = stopped;
         copy.groupsBehind = groupsBehind;
-        copy.refusedSchemaIds = refusedSchemaIds;
+        copy.refusedVersions = refusedVersions;
         copy.purged = purged;
         copy.peerState = peerState;
         copy.peerProblem = peerProblem;

@@ -13,7 +13,7 @@ final class SchemaFollowing {
      */
     static Step copy(Situation at, Supplier<Step> then) {
         return new Step.FindSchemaChange(state -> {
-            at.found.refusedSchemaIds = state.refusedIds();
+            at.found.refusedVersions = state.refusedVersions();
             if (!state.hasChanged()) {
                 return then.get();
             }

@@ -101,19 +101,18 @@ public final class StatusReport {
                 problem.equals(failure) && hasRefusedLogin(now, found),
                 topics,
                 found.groupsBehind,
-                schemaProblem(found.refusedSchemaIds),
+                schemaProblem(found.refusedVersions),
                 refusals,
                 StandbyStatus.NO_STANDBY.peer());
     }
 
-    private static String schemaProblem(List<Integer> refusedIds) {
-        return refusedIds.isEmpty()
+    private static String schemaProblem(List<String> refusedVersions) {
+        return refusedVersions.isEmpty()
                 ? ""
-                : "The primary has not taken the schemas with these ids, which only this cluster has, so it cannot decode records with them: "
-                        + Amounts.firstOf(
-                                refusedIds.stream().map(String::valueOf).toList(), NAMES_MAX)
+                : "The primary has not taken these schemas, which only this cluster has, so it cannot decode their records: "
+                        + names(refusedVersions.stream())
                         + ". The log of this cluster has the reason. Restart the producers that use them, so that they register their schemas again."
-                        + " Then delete those versions permanently here, if no record needs them.";
+                        + " If no record needs such a version, run 'millrace schema delete SUBJECT --version N --permanent' here.";
     }
 
     private static String state(StandbyLink link, Findings found, String problem) {

@@ -160,9 +160,9 @@ public sealed interface Step {
 
     /**
      * @param hasChanged whether the primary has changed its schemas since they were last copied
-     * @param refusedIds those of this cluster's schemas that the primary lacks, and did not take at that copy
+     * @param refusedVersions labels of this cluster's versions whose schemas the primary lacks, and did not take at that copy
      */
-    record SchemaState(boolean hasChanged, List<Integer> refusedIds) {}
+    record SchemaState(boolean hasChanged, List<String> refusedVersions) {}
 
     /**
      * @param replaces whether the primary's schema replaces another one under the same id

@@ -48,7 +48,7 @@ public record DescribeStandbyOperation(Supplier<StandbyStatus> local) implements
         return CompletableFuture.completedFuture(visible(context, local.get()));
     }
 
-    /** Refusals name topics and groups, so only those who could promote the cluster see them, and the problems of the other cluster. */
+    /** Refusals and the problem of schemas name topics, groups and subjects, so only those who could promote the cluster see them, and the problems of the other cluster. */
     private static StandbyStatus visible(OperationContext context, StandbyStatus status) {
         boolean mayPromote = context.access().allows(AclOperation.ALTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
         StandbyStatus.Peer peer = status.peer();
@@ -67,7 +67,7 @@ public record DescribeStandbyOperation(Supplier<StandbyStatus> local) implements
                 status.groupsBehind().stream()
                         .filter(group -> context.access().allows(AclOperation.DESCRIBE, ResourceType.GROUP, group))
                         .toList(),
-                status.schemaProblem(),
+                mayPromote ? status.schemaProblem() : "",
                 mayPromote ? status.refusals() : List.of(),
                 mayPromote ? peer : new StandbyStatus.Peer(peer.state(), peer.address(), ""));
     }

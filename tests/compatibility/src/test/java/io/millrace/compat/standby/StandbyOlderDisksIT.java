@@ -184,6 +184,14 @@ class StandbyOlderDisksIT {
                             .assertFailed()
                             .err())
                     .contains("This cluster has started from an older copy of its disks", "empty data directories");
+
+            try (var empty = Region.single("absence-empty")) {
+                assertThat(empty.refusalToFollow(primary)).contains("takes no records", "promote --force");
+                primary.millrace("standby", "promote", "--force", "--yes").assertSucceeded();
+                empty.follow(primary);
+                empty.awaitCut();
+                assertThat(empty.read("orders")).containsExactly("a");
+            }
         }
     }
 }

@@ -212,7 +212,8 @@ public final class SchemaImport {
             return isConflict
                     ? "This cluster would misread copied records. Back it up, start it with empty data directories, and make it the standby again. "
                             + "A cluster that was never part of this pair can instead delete its own schema permanently, if no record needs it."
-                    : "To make room in a standby, delete subjects permanently on the primary, and then do the same in the standby, which only soft-deletes them.";
+                    : "To make room in a standby, delete subjects permanently on the primary. Wait until 'millrace schema list' in the standby no longer shows them, "
+                            + "and then delete them permanently there too, because the standby only soft-deletes them.";
         }
         return isConflict
                 ? "The target could decode the copied records with its own schemas, which gives wrong values. Copy them to a cluster without schemas instead, such as a new one. "

@@ -66,7 +66,7 @@ public final class DescribePrimaryCall {
                     ? Optional.of(
                             "This cluster has started from an older copy of its disks, so its records and schema ids can differ from the primary's anywhere."
                                     + " If it has records that you need, save them with 'millrace backup PATH'."
-                                    + " Then start its brokers with empty data directories, and run 'millrace standby create' there without --rewind.")
+                                    + " Then start its brokers with empty data directories, and run 'millrace standby create --from HOST:PORT' there without --rewind.")
                     : Optional.empty();
         }
     }

@@ -45,7 +45,12 @@ public final class DescribePrimaryCall {
          * @param other described with its progress, and before this one, because a standby raises both counts all the time
          */
         public boolean isOlderThanCopyIn(Primary other) {
-            return other.progress.filter(copied -> copied.isAheadOf(count)).isPresent();
+            return other.hasCopiedBeyond(count);
+        }
+
+        /** Whether this cluster has copied a later state of the one that asks than the state with this count. */
+        public boolean hasCopiedBeyond(long countOfOther) {
+            return progress.filter(copied -> copied.isAheadOf(countOfOther)).isPresent();
         }
 
         /** Whether this cluster copies another one. A former primary does not, although it has a link. */

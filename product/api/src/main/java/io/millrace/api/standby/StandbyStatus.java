@@ -13,6 +13,7 @@ import java.util.function.ToLongFunction;
  * @param lagMs the age of the primary's state that a forced promotion keeps for certain; {@link #UNKNOWN} before the first
  * @param problem a sentence about the whole link, or empty
  * @param hasRefusedLogin whether that problem, or that of the peer, is a cluster that runs but does not let the link in
+ * @param hasGivenUpRole whether that problem is that this cluster was the primary, and now neither takes nor copies records. It still has all of its own
  * @param groupsBehind the groups that do not get the primary's offsets, usually because they have members in this cluster
  * @param schemaProblem sentences about the schemas of this cluster that the primary lacks, or empty
  * @param refusals the reasons for which the brokers refuse a promotion now
@@ -26,6 +27,7 @@ public record StandbyStatus(
         long lagMs,
         String problem,
         boolean hasRefusedLogin,
+        boolean hasGivenUpRole,
         List<Topic> topics,
         List<String> groupsBehind,
         String schemaProblem,
@@ -53,10 +55,6 @@ public record StandbyStatus(
 
     /** The problem of a topic names this option if a rewind would truncate the topic. */
     public static final String REWIND_OPTION = "--rewind";
-
-    /** The problem of a former primary ends with this sentence while it copies nothing, and still has all its records. */
-    public static final String ROLE_BACK_ADVICE =
-            "To make this cluster the primary again, run 'millrace standby promote --force'.";
 
     /** The problem of a link whose primary has started from older disks. */
     public static final String LOST_HISTORY =
@@ -112,6 +110,7 @@ public record StandbyStatus(
                 UNKNOWN,
                 "",
                 hasRefusedLogin,
+                false,
                 List.of(),
                 List.of(),
                 "",
@@ -155,6 +154,7 @@ public record StandbyStatus(
                 lagMs,
                 problem,
                 hasRefusedLogin,
+                hasGivenUpRole,
                 otherTopics,
                 otherGroups,
                 schemaProblem,

@@ -238,7 +238,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
 
     /** A cluster that another one has replaced gets no records, although its standby would look healthy. */
     private void requireNotReplaced(StandbyStatus ofPrimary) {
-        if (ofPrimary.problem().endsWith(StandbyStatus.ROLE_BACK_ADVICE)) {
+        if (ofPrimary.hasGivenUpRole()) {
             throw CliException.failed(
                     from + " takes no records, because it has given its role to the cluster that was at "
                             + ofPrimary.primaryAddress()

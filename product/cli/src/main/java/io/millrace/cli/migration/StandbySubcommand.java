@@ -77,7 +77,7 @@ abstract class StandbySubcommand extends ResultCommand {
 
     /** Returns a sentence. */
     static String possibleLoss(StandbyStatus status) {
-        if (status.problem().endsWith(StandbyStatus.ROLE_BACK_ADVICE)) {
+        if (status.hasGivenUpRole()) {
             return "A forced promotion keeps all records of this cluster, but loses all that only "
                     + status.primaryAddress() + " has, such as those that it has taken as the primary.";
         }

@@ -36,6 +36,7 @@ class PromotionWatchTest {
                 0,
                 "",
                 false,
+                false,
                 List.of(),
                 List.of(),
                 "",

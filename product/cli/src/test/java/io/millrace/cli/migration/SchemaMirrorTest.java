@@ -551,6 +551,19 @@ class SchemaMirrorTest {
         assertThat(view(standby)).isEqualTo(view(primary));
     }
 
+    @Test
+    void standbyThatIsNotFullIsNotToldToMakeRoom() {
+        assertThat(register("a", 1, "").status()).isEqualTo(200);
+        var mirror = new SchemaMirror(
+                primary,
+                _ -> new RegistryResponse(403, "{\"error_code\": 40301, \"message\": \"Not allowed.\"}"),
+                warnings::add);
+
+        assertThatThrownBy(() -> mirror.copyChanges(false))
+                .hasMessageContainingAll("Not allowed.", "millrace doctor")
+                .hasMessageNotContaining("make room");
+    }
+
     /** Copies as a link does, until nothing is left. */
     private static void follow(SchemaMirror mirror) {
         for (int round = 0; mirror.hasChanges(); round++) {

@@ -10,6 +10,7 @@ public final class RegistryErrorException extends IOException {
     public static final int INCOMPATIBLE_SCHEMA = 409;
     public static final int IMPORT_CONFLICT = 40903;
     public static final int INVALID_SCHEMA = 42201;
+    public static final int NOT_PERMITTED = 42205;
 
     /** The status if a cluster has no registry: it runs Apache Kafka. */
     public static final int NO_REGISTRY = 501;

@@ -33,6 +33,7 @@ class StandbyChecksTest {
                 500,
                 "",
                 false,
+                false,
                 List.of(),
                 groupsBehind,
                 schemaProblem,

@@ -195,27 +195,38 @@ public final class SchemaImport {
         try {
             return target.send(new RegistryRequest("POST", "/millrace/import" + query, page.toString()));
         } catch (IOException e) {
-            throw RegistryUnavailableException.orRefusal(
-                    "copy the schemas to the " + (purpose == Purpose.STANDBY ? "standby" : "target"),
-                    e,
-                    advice(isConflict(e)));
+            throw purpose == Purpose.STANDBY
+                    ? RegistryUnavailableException.orRefusal("copy the schemas to the standby", e, adviceForStandby(e))
+                    : RegistryUnavailableException.orRefusal("copy the schemas to the target", e, advice(e));
         }
     }
 
     static boolean isConflict(@Nullable Throwable failure) {
-        return failure instanceof RegistryErrorException error
-                && error.errorCode() == RegistryErrorException.IMPORT_CONFLICT;
+        return hasCode(failure, RegistryErrorException.IMPORT_CONFLICT);
     }
 
-    private String advice(boolean isConflict) {
-        if (purpose == Purpose.STANDBY) {
-            return isConflict
-                    ? "This cluster would misread copied records. Back it up, start it with empty data directories, and make it the standby again. "
-                            + "A cluster that was never part of this pair can instead delete its own schema permanently, if no record needs it."
-                    : "To make room in a standby, delete subjects permanently on the primary. Wait until 'millrace schema list' in the standby no longer shows them, "
-                            + "and then delete them permanently there too, because the standby only soft-deletes them.";
+    /** An import works in any mode, so only a limit of the registry or of a team does not permit it. */
+    static boolean isFull(@Nullable Throwable failure) {
+        return hasCode(failure, RegistryErrorException.NOT_PERMITTED);
+    }
+
+    private static boolean hasCode(@Nullable Throwable failure, int errorCode) {
+        return failure instanceof RegistryErrorException error && error.errorCode() == errorCode;
+    }
+
+    private static String adviceForStandby(IOException refusal) {
+        if (isConflict(refusal)) {
+            return "This cluster would misread copied records. Back it up, start it with empty data directories, and make it the standby again. "
+                    + "A cluster that was never part of this pair can instead delete its own schema permanently, if no record needs it.";
         }
-        return isConflict
+        return isFull(refusal)
+                ? "To make room in a standby, delete subjects permanently on the primary. Wait until 'millrace schema list' in the standby no longer shows them, "
+                        + "and then delete them permanently there too, because the standby only soft-deletes them."
+                : "Run 'millrace doctor' in the standby.";
+    }
+
+    private static String advice(IOException refusal) {
+        return isConflict(refusal)
                 ? "The target could decode the copied records with its own schemas, which gives wrong values. Copy them to a cluster without schemas instead, such as a new one. "
                         + "Only for topics whose records have no schema ids, choose them with --topic and add --no-schemas."
                 : "Correct that and run the command again, or leave the schemas out with --no-schemas.";

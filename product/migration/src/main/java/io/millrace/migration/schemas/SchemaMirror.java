@@ -42,6 +42,9 @@ public final class SchemaMirror {
     /** The standby's revision when the primary was last offered its schemas. */
     private long offeredRevision = NO_REVISION;
 
+    /** The primary's revision up to which the standby has its deletions. A full standby has them without the new versions. */
+    private long deletionsRevision = NO_REVISION;
+
     private long copiedRevision = NO_REVISION;
     private int highestIdOfPrimary;
     private int highestUsedId;
@@ -96,11 +99,13 @@ public final class SchemaMirror {
 
     /** Whether {@link #copyChanges} would find a change. Changes no registry. */
     public boolean hasChanges() {
-        if (!refusedVersions.isEmpty()
-                && counters(own, "standby", offeredRevision).revision() != offeredRevision) {
-            copiedRevision = NO_REVISION; // the refused schemas may have been deleted here
-        }
-        return counters(source, "primary", copiedRevision).revision() != copiedRevision;
+        return isOfferOutdated() || counters(source, "primary", copiedRevision).revision() != copiedRevision;
+    }
+
+    /** The schemas that the primary has refused may have been deleted in the standby. */
+    private boolean isOfferOutdated() {
+        return !refusedVersions.isEmpty()
+                && counters(own, "standby", offeredRevision).revision() != offeredRevision;
     }
 
     /** Returns labels of the versions that only the standby has, because the primary did not take them at the last copy. */
@@ -127,41 +132,46 @@ public final class SchemaMirror {
      * @param replaces whether the primary's schema replaces another one under the same id. Otherwise that is refused as a {@link #isConflict conflict}
      */
     public boolean copyChanges(boolean replaces) {
-        List<MigrationException> refusals = new ArrayList<>();
-        Optional<RegistryExport<List<Entry>>> export =
-                readPrimary(copiedRevision, page -> copy(page, replaces, refusals));
-        export.ifPresent(copied -> {
-            Set<Entry> wanted = new HashSet<>();
-            copied.pages().forEach(wanted::addAll);
-            wanted.forEach(entry -> idsOfPrimary.add(entry.id()));
-            reserveInPrimary();
-            removeOthers(wanted);
-            if (!refusals.isEmpty()) {
-                throw refusals.getFirst();
-            }
-            copiedRevision = copied.revision();
-        });
-        return export.isPresent();
+        Optional<RegistryExport<List<Entry>>> export = copyVersions(replaces);
+        if (export.isPresent()) {
+            followDeletions(export.get());
+            copiedRevision = export.get().revision();
+            return true;
+        }
+        boolean isOutdated = isOfferOutdated();
+        if (isOutdated) {
+            var _ = offerOwnVersions();
+        }
+        return isOutdated;
     }
 
-    /**
-     * A full registry still has to follow the primary's deletions, because an operator can remove only soft-deleted versions from it.
-     *
-     * @param refusals gets the first refusal other than a conflict. Later pages are then only read
-     */
-    private List<Entry> copy(String text, boolean replaces, List<MigrationException> refusals) {
-        ObjectNode page = target.parse(text);
+    /** Returns empty if the primary has not changed. */
+    private Optional<RegistryExport<List<Entry>>> copyVersions(boolean replaces) {
         try {
-            if (refusals.isEmpty()) {
+            return readPrimary(copiedRevision, text -> {
+                ObjectNode page = target.parse(text);
                 write(page, replaces);
-            }
+                return entries(page);
+            });
         } catch (MigrationException e) {
-            if (isConflict(e)) {
-                throw e;
+            if (SchemaImport.isFull(e.getCause())) {
+                // An operator can remove only soft-deleted versions from a standby to make room.
+                readPrimary(deletionsRevision, text -> entries(target.parse(text)))
+                        .ifPresent(this::followDeletions);
             }
-            refusals.add(e);
+            throw e;
         }
-        return entries(page);
+    }
+
+    private void followDeletions(RegistryExport<List<Entry>> ofPrimary) {
+        Set<Entry> wanted = new HashSet<>();
+        ofPrimary.pages().forEach(wanted::addAll);
+        wanted.forEach(entry -> idsOfPrimary.add(entry.id()));
+        reserveInPrimary();
+        remove(offerOwnVersions().stream()
+                .filter(entry -> !entry.isDeleted() && !wanted.contains(entry))
+                .toList());
+        deletionsRevision = ofPrimary.revision();
     }
 
     private void write(ObjectNode pageOfPrimary, boolean replaces) {
@@ -188,7 +198,8 @@ public final class SchemaMirror {
                 json.path("deleted").asBoolean());
     }
 
-    private void removeOthers(Set<Entry> wanted) {
+    /** Offers the primary the versions whose ids it does not know. Returns all that the standby has. */
+    private List<Entry> offerOwnVersions() {
         var lost = new LostVersions(source, idsOfPrimary, warnings);
         Optional<RegistryExport<List<Entry>>> ofStandby = readStandby(text -> {
             ObjectNode page = target.parse(text);
@@ -196,15 +207,16 @@ public final class SchemaMirror {
             return entries(page);
         });
         offeredRevision = ofStandby.map(RegistryExport::revision).orElse(RegistryExport.EMPTY_REVISION);
-        List<Entry> others = ofStandby.stream()
-                .flatMap(export -> export.pages().stream())
-                .flatMap(List::stream)
-                .filter(entry -> !wanted.contains(entry))
-                .toList();
         idsOfPrimary.addAll(lost.settledIds());
         refusedVersions = lost.refusedVersions();
-        for (List<Entry> part : Lists.partition(
-                others.stream().filter(entry -> !entry.isDeleted()).toList(), REMOVALS_PER_PAGE)) {
+        return ofStandby.stream()
+                .flatMap(export -> export.pages().stream())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private void remove(List<Entry> entries) {
+        for (List<Entry> part : Lists.partition(entries, REMOVALS_PER_PAGE)) {
             ObjectNode page = JsonNodeFactory.instance.objectNode();
             part.forEach(entry -> page.withArrayProperty(entry.removalList()).add(entry.removal()));
             var _ = target.write(page, false);

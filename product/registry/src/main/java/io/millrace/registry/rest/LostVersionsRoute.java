@@ -40,6 +40,9 @@ record LostVersionsRoute(Parsers parsers) {
                 count -> count + " versions of the standby");
         ObjectNode body = Responses.object().put("imported", added);
         warnings.forEach(body.putArray("warnings")::add);
+        refusedIds.forEach(id -> body.withArrayProperty("warnings")
+                .add("Only the standby has the schema with the id " + id
+                        + ". It refers to a schema that the primary has deleted permanently."));
         refusedIds.forEach(body.putArray(RegistryRequest.REFUSED_IDS)::add);
         return Responses.json(body);
     }
@@ -61,8 +64,6 @@ record LostVersionsRoute(Parsers parsers) {
                 .map(reference -> LostVersion.locate(state, version(reference)))
                 .toList();
         if (referenced.stream().anyMatch(version -> state.schema(version.id()).isEmpty())) {
-            warnings.add("Only the standby has the schema with the id " + aside.id()
-                    + ". It refers to a schema that the primary has deleted permanently.");
             refusedIds.add(aside.id());
             return Optional.empty();
         }

@@ -51,6 +51,6 @@ final class PeerWatch {
     private static Step found(Situation at, String state, String problem) {
         at.found.peerState = state;
         at.found.peerProblem = problem;
-        return new Step.End("", state.equals(Peer.WAITING) ? WAITING_PAUSE_MS : SETTLED_PAUSE_MS);
+        return Step.End.after(state.equals(Peer.WAITING) ? WAITING_PAUSE_MS : SETTLED_PAUSE_MS);
     }
 }

@@ -26,7 +26,7 @@ final class PlannedSwitch {
     /** Open transactions get this time to commit the records that they have. */
     private static final long GRACE_MS = 1_000;
 
-    private static final Step.End SOON = new Step.End("", 50);
+    private static final Step.End SOON = Step.End.after(50);
 
     private final Situation at;
     private final CopiedTopics topics;
@@ -60,7 +60,7 @@ final class PlannedSwitch {
      */
     Step afterCut(Primary primary, Optional<Map<TopicPartition, Long>> reached) {
         if (at.link.phase() == StandbyLink.Phase.FOLLOWING) {
-            return new Step.End("", Step.End.PAUSE_MS);
+            return Step.End.after(Step.End.PAUSE_MS);
         }
         boolean hasObstacle = !at.found.stopped.isEmpty() || !at.found.groupsBehind.isEmpty();
         if (!hasYielded(primary)) {

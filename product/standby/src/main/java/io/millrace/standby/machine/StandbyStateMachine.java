@@ -34,7 +34,7 @@ public final class StandbyStateMachine {
         Optional<StandbyLink> link = StandbyMarks.linkOrFormer(now.image())
                 .filter(present -> continues(at.link.in(present.phase()), present));
         if (link.isEmpty()) {
-            return new Step.End("", Step.End.PAUSE_MS);
+            return Step.End.after(Step.End.PAUSE_MS);
         }
         PairRole role = StandbyMarks.role(now.image(), link.get().primaryId());
         if (role.kind() != at.role.kind()) {
@@ -78,7 +78,7 @@ public final class StandbyStateMachine {
         Step step = isCurrent ? next.get() : Step.End.AGAIN;
         if (step instanceof Step.End end && !end.equals(Step.End.AGAIN)) {
             at.found.failure = end.problem();
-            at.found.isFailureOfLogin = false;
+            at.found.isFailureOfLogin = end.isOfLogin();
             if (end.problem().isEmpty()) {
                 at.found.hasSucceeded = true;
                 at.found.succeededMs = now.steadyMs();
@@ -94,9 +94,7 @@ public final class StandbyStateMachine {
 
     /** The same if a cluster has refused the login of the link. */
     public Step failAtLogin(Moment now, String problem) {
-        Step step = fail(now, problem);
-        at.found.isFailureOfLogin = at.found.failure.equals(problem);
-        return step;
+        return resume(now, () -> new Step.End(problem, true, Step.End.PAUSE_MS));
     }
 
     /** @param refusal sentences if a cluster refuses new connections of the link, or empty text */

@@ -78,9 +78,8 @@ public final class StatusReport {
         }
         StandbyLink link = StandbyMarks.link(image).orElseThrow();
         PairRole role = StandbyMarks.role(image, link.primaryId());
-        String problem = role.kind() == PairRole.Kind.DEPOSED || (role.refusesClients() && !failure.isEmpty())
-                ? refusalOfClients(link, role)
-                : failure;
+        boolean hasGivenUpRole = role.kind() == PairRole.Kind.DEPOSED || (role.refusesClients() && !failure.isEmpty());
+        String problem = hasGivenUpRole ? refusalOfClients(link, role) : failure;
         long lagMs = found.saved.timeMs() == StandbyStatus.UNKNOWN
                 ? StandbyStatus.UNKNOWN
                 : Math.max(0, now.timeMs() - found.saved.timeMs());
@@ -98,7 +97,8 @@ public final class StatusReport {
                 StandbyStatus.Selection.of(link),
                 lagMs,
                 problem,
-                problem.equals(failure) && hasRefusedLogin(now, found),
+                !hasGivenUpRole && hasRefusedLogin(now, found),
+                hasGivenUpRole,
                 topics,
                 found.groupsBehind,
                 schemaProblem(found.refusedVersions),
@@ -161,8 +161,7 @@ public final class StatusReport {
                                 + " --rewind'."
                         : "This cluster takes no records, because a planned switch to " + link.primaryAddress()
                                 + " is in progress.")
-                + ' '
-                + StandbyStatus.ROLE_BACK_ADVICE;
+                + " To make this cluster the primary again, run 'millrace standby promote --force'.";
     }
 
     private static List<Refusal> refusalsOfSwitch(Findings found, boolean hasProblem, long lagMs) {

@@ -38,15 +38,23 @@ public sealed interface Step {
         END
     }
 
-    /** @param problem a sentence, or empty if the round has succeeded */
-    record End(String problem, long pauseMs) implements Step {
+    /**
+     * @param problem a sentence, or empty if the round has succeeded
+     * @param isOfLogin whether the problem is a cluster that has refused the login of the link
+     */
+    record End(String problem, boolean isOfLogin, long pauseMs) implements Step {
         /** The state has changed, so the next round has new work. */
-        public static final End AGAIN = new End("", 0);
+        public static final End AGAIN = after(0);
 
         static final long PAUSE_MS = 500;
 
+        /** The round has succeeded, and the next one begins after a pause. */
+        static End after(long pauseMs) {
+            return new End("", false, pauseMs);
+        }
+
         static End blocked(String problem) {
-            return new End(problem, PAUSE_MS);
+            return new End(problem, false, PAUSE_MS);
         }
     }
 

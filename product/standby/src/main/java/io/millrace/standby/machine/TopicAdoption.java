@@ -131,8 +131,7 @@ record TopicAdoption(
     }
 
     private boolean isFromOlderDisks() {
-        long count = Descriptions.count(at.image(), primary.clusterId());
-        return primary.progress().filter(copied -> copied.isAheadOf(count)).isPresent();
+        return primary.hasCopiedBeyond(Descriptions.count(at.image(), primary.clusterId()));
     }
 
     private static List<TopicImage> usedCopies(List<Decided> decided) {

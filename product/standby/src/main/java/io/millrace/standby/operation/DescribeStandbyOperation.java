@@ -60,6 +60,7 @@ public record DescribeStandbyOperation(Supplier<StandbyStatus> local) implements
                 status.lagMs(),
                 status.problem(),
                 status.hasRefusedLogin(),
+                status.hasGivenUpRole(),
                 status.topics().stream()
                         .filter(topic ->
                                 context.access().allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name()))

@@ -81,6 +81,41 @@ class StandbySchemasIT {
         }
     }
 
+    @Test
+    void standbyNamesALostSchemaThatThePrimaryCannotTakeUntilItIsDeleted(@TempDir Path files) throws IOException {
+        Path money = Files.writeString(files.resolve("money.avsc"), """
+                {"type": "fixed", "name": "money", "size": 8}""");
+        Path price = Files.writeString(files.resolve("price.avsc"), """
+                ["null", "money"]""");
+        try (var east = Region.single("refused-east");
+                var west = Region.single("refused-west")) {
+            east.millrace("schema", "register", "money", money.toString()).assertSucceeded();
+            west.follow(east);
+            west.awaitCut();
+            west.kill();
+            east.millrace("schema", "register", "price", price.toString(), "--reference", "money")
+                    .assertSucceeded();
+            east.kill();
+            west.startAgain();
+            west.millrace("standby", "promote", "--force").assertSucceeded();
+            west.millrace("schema", "delete", "money", "--permanent", "--yes").assertSucceeded();
+            east.startAgain();
+
+            east.follow(west, "--rewind");
+
+            east.awaitStatus("The primary has not taken these schemas", "version 1 of subject 'price'");
+            assertThat(east.millrace("doctor").out()).contains("version 1 of subject 'price'");
+            east.millrace("schema", "delete", "price", "--version", "1", "--permanent", "--yes")
+                    .assertSucceeded();
+            Awaitility.await()
+                    .atMost(Region.LIMIT)
+                    .untilAsserted(() -> assertThat(east.millrace("standby", "status")
+                                    .assertSucceeded()
+                                    .out())
+                            .doesNotContain("has not taken"));
+        }
+    }
+
     /** A restore skips ids in the primary, which the standby does not learn while it is down. */
     @Test
     void promotedStandbyAvoidsTheIdsThatItsPrimaryHasAssignedAfterARestore(@TempDir Path files) throws IOException {

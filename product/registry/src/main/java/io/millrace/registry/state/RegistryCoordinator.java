@@ -66,15 +66,14 @@ public final class RegistryCoordinator extends ShardedCoordinator implements Reg
         }
 
         /**
-         * A primary cannot tell whether it has started from older disks. Its standby may then have records with the id of a schema that both
-         * clusters lack, so that id must not get another meaning. The number is random, because the lost state may have skipped ids too.
+         * A cluster cannot tell whether it has started from older disks. Records and running producers may then have the id of a lost schema, so
+         * that id must not get another meaning. The number is random, because the lost state may have skipped ids too.
          */
         @Override
         public Command loadedCommand() {
             return new RegistryShard.Loaded(
-                    StandbyMarks.hasHadStandby(image.get())
-                            ? ThreadLocalRandom.current().nextInt(AVOIDED_IDS_MIN, AVOIDED_IDS_MAX)
-                            : 0);
+                    ThreadLocalRandom.current().nextInt(AVOIDED_IDS_MIN, AVOIDED_IDS_MAX),
+                    StandbyMarks.hasHadStandby(image.get()));
         }
 
         @Override

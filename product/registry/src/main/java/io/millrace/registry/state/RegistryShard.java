@@ -37,8 +37,11 @@ final class RegistryShard implements CoordinatorShard<RegistryShard.Command, Reg
 
     sealed interface Command {}
 
-    /** @param avoidedIds the number of ids that the next new schema skips */
-    record Loaded(int avoidedIds) implements Command {}
+    /**
+     * @param avoidedIds the number of ids that the next new schema skips. A new registry begins at 1
+     * @param hasHadStandby whether a new registry skips them too, because a standby may have a record with its first id
+     */
+    record Loaded(int avoidedIds, boolean hasHadStandby) implements Command {}
 
     record Execute<T>(Function<Changes, T> function, ReplyHandle<Outcome<T>> reply) implements Command {}
 
@@ -68,9 +71,10 @@ final class RegistryShard implements CoordinatorShard<RegistryShard.Command, Reg
     public CoordinatorResult<Command, RegistryRecord> decide(Command command, Timestamps now) {
         Changes changes = new Changes(state(), now.wallMs(), lastAvoidedId);
         return switch (command) {
-            case Loaded(int avoidedIds) -> {
+            case Loaded(int avoidedIds, boolean hasHadStandby) -> {
                 long last = (long) state().highestKnownId() + avoidedIds;
-                lastAvoidedId = last < Integer.MAX_VALUE ? (int) last : 0;
+                boolean skips = hasHadStandby || state().highestKnownId() > 0;
+                lastAvoidedId = skips && last < Integer.MAX_VALUE ? (int) last : 0;
                 if (mayHaveLostIds) {
                     changes.skipId(); // writes the counters, before compaction hides the missing offsets
                 }

@@ -17,8 +17,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
-/** The registry of a cluster with a standby avoids the ids that it may have assigned before it started from older disks. */
-class IdsOfAPrimaryTest {
+/** A registry avoids the ids that it may have assigned before it started from older disks. */
+class SkippedIdsTest {
     private static final ClusterImage ALONE = CommandProcessor.apply(
                     ClusterImage.EMPTY, new MetadataCommand.CreateCluster(Uuid.randomUuid(), FeatureLevel.TYPED_STATE))
             .image();
@@ -41,7 +41,7 @@ class IdsOfAPrimaryTest {
     void eachStartFromTheSameDisksSkipsAnotherNumberOfIdsOnce() {
         Set<Integer> ids = new HashSet<>();
         for (int start = 0; start < 10; start++) {
-            try (FaultyLog log = load(firstSchema(), PRIMARY)) {
+            try (FaultyLog log = load(firstSchema(), ALONE)) {
                 int id = log.rest().register("second", avro("Second")).id();
                 assertThat(id).isBetween(5_002, 10_001);
                 assertThat(log.rest().register("third", avro("Third")).id()).isEqualTo(id + 1);
@@ -52,9 +52,9 @@ class IdsOfAPrimaryTest {
     }
 
     @Test
-    void clusterWithoutAStandbySkipsNoId() {
-        try (FaultyLog log = load(firstSchema(), ALONE)) {
-            assertThat(log.rest().register("second", avro("Second")).id()).isEqualTo(2);
+    void newRegistryOfAPrimarySkipsIdsToo() {
+        try (FaultyLog log = load(List.of(), PRIMARY)) {
+            assertThat(log.rest().register("first", avro("First")).id()).isBetween(5_001, 10_000);
         }
     }
 

@@ -176,6 +176,24 @@ class SchemaTransferTest {
                 .containsExactly(1, 1, 2);
     }
 
+    /** Producers may have cached the ids of a recovery that was abandoned. */
+    @Test
+    void eachRestoreOfOneBackupSkipsAnotherNumberOfIds() throws Exception {
+        LocalCluster source = start(Map.of());
+        source.registry().register("first", named("First"), false);
+        Path file = directory.resolve("all.backup");
+        source.run("backup " + file);
+        Set<Integer> ids = new HashSet<>();
+
+        for (int attempt = 0; attempt < 3; attempt++) {
+            LocalCluster target = start(Map.of());
+            target.run("restore " + file);
+            ids.add(target.registry().register("next", named("Next"), false));
+        }
+
+        assertThat(ids).hasSizeGreaterThan(1).allSatisfy(id -> assertThat(id).isBetween(1_002, 4_001));
+    }
+
     @Test
     void conflictingIdStopsACopyBeforeAnyRecord() throws Exception {
         LocalCluster source = start(Map.of());
@@ -410,6 +428,6 @@ class SchemaTransferTest {
         assertThat(target.run(ExitCode.UNREACHABLE, migrate + address)).contains("Cannot reach the schema registry");
         assertThat(target.registry().version("a", 3, false).id()).isEqualTo(100_001);
         assertThat(target.registry().defaultCompatibility()).isEqualTo("FORWARD");
-        assertThat(target.registry().register("b", named("Next"), false)).isEqualTo(101_006);
+        assertThat(target.registry().register("b", named("Next"), false)).isBetween(101_006, 104_005);
     }
 }

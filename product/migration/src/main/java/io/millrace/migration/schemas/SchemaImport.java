@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,14 +33,20 @@ public final class SchemaImport {
     private static final JsonMapper JSON = new JsonMapper();
 
     /** The source may have assigned further ids after it was last read, and clients and other systems still have them. */
-    private static final int SKIPPED_IDS = 1_000;
+    private static final int SKIPPED_IDS_MIN = 1_000;
+
+    /** Below the ids that the source skips to after a restart. */
+    private static final int SKIPPED_IDS_MAX = 4_000;
 
     /** The primary itself skips ids with each restore, also while its standby cannot reach it. */
-    private static final int SKIPPED_IDS_OF_STANDBY = 100 * SKIPPED_IDS;
+    private static final int SKIPPED_IDS_OF_STANDBY = 100_000;
 
     private final RegistryClient target;
     private final Consumer<String> warnings;
     private final Purpose purpose;
+
+    /** Random unless this is a standby, because another cluster may have been restored from the same backup, and have assigned ids. */
+    private final int skippedIds;
 
     /** Whether the source has deleted it, for each version so far. */
     private final Map<Version, Boolean> versions = new HashMap<>();
@@ -78,6 +85,9 @@ public final class SchemaImport {
     SchemaImport(RegistryTransport target, Purpose purpose, Consumer<String> warnings) {
         this.target = new RegistryClient(target);
         this.purpose = purpose;
+        this.skippedIds = purpose == Purpose.STANDBY
+                ? SKIPPED_IDS_OF_STANDBY
+                : ThreadLocalRandom.current().nextInt(SKIPPED_IDS_MIN, SKIPPED_IDS_MAX);
         this.warnings = warnings;
     }
 
@@ -128,10 +138,6 @@ public final class SchemaImport {
         }
     }
 
-    private int skippedIds() {
-        return purpose == Purpose.STANDBY ? SKIPPED_IDS_OF_STANDBY : SKIPPED_IDS;
-    }
-
     void add(String page) {
         add(parse(page));
     }
@@ -159,7 +165,7 @@ public final class SchemaImport {
         if ((highestId > 0 || purpose == Purpose.STANDBY) && highestId < Integer.MAX_VALUE / 2) {
             page.put(
                     "highestId",
-                    highestId + skippedIds()); // in the same write, so that an interruption cannot separate them
+                    highestId + skippedIds); // in the same write, so that an interruption cannot separate them
         }
         JsonNode result = send("force=" + force, page);
         result.path("warnings").forEach(warning -> warnings.accept(warning.asText()));

@@ -4,6 +4,8 @@ import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.compat.BrokerUnderTest;
 import io.millrace.compat.Checkout;
 import io.millrace.compat.ForkedCommand;
@@ -416,8 +418,15 @@ class ReleasedDataIT {
                             .lines())
                     .containsExactly("{\"to\":{\"city\":\"Oslo\"}}", "{\"items\":3}", "{\"paid\":true}");
             Path schema = Files.writeString(archives.resolve("next.avsc"), "\"int\"");
-            assertThat(millrace(broker, "schema", "register", "orders-value", schema.toString()))
-                    .contains("version 4", source.equals("data") ? "id 6" : "id 1006");
+            JsonNode next = new JsonMapper()
+                    .readTree(millrace(broker, "schema", "register", "orders-value", schema.toString(), "--json"));
+            assertThat(next.required("version").intValue()).isEqualTo(4);
+            int skippedIds = next.required("id").intValue() - 6;
+            if (source.equals("data")) {
+                assertThat(skippedIds).isBetween(5_000, 9_999);
+            } else {
+                assertThat(skippedIds).isBetween(1_000, 3_999);
+            }
         }
     }
 

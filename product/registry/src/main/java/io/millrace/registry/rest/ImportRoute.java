@@ -18,6 +18,7 @@ import io.millrace.registry.state.RetiredId;
 import io.millrace.registry.state.SchemaContent;
 import io.millrace.registry.state.SettingChanges;
 import io.millrace.registry.state.Settings;
+import io.millrace.registry.state.StoredSchema;
 import io.millrace.registry.state.SubjectConfig;
 import io.millrace.registry.state.SubjectVersion;
 import java.util.ArrayList;
@@ -165,9 +166,17 @@ record ImportRoute(Parsers parsers) {
         }
     }
 
-    /** A schema that cannot be parsed here is kept, because clients need it to read their records. */
+    /**
+     * A schema that cannot be parsed here is kept, because clients need it to read their records. A known one is not parsed again, because a
+     * standby imports all schemas after each change.
+     */
     static SchemaContent content(
             Call call, RegistryState state, SubmittedSchema schema, SubjectVersion version, List<String> warnings) {
+        Optional<SchemaContent> known =
+                state.schema(version.id()).map(StoredSchema::content).filter(schema::isStoredAs);
+        if (known.isPresent()) {
+            return known.get();
+        }
         try {
             return schema.verbatim(SchemaParser.parse(Parsers.text(call, state, schema)));
         } catch (InvalidSchemaException e) {

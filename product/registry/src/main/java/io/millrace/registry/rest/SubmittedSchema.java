@@ -139,6 +139,15 @@ record SubmittedSchema(
                 normalized);
     }
 
+    /** Whether an import of this schema would store the same again. */
+    boolean isStoredAs(SchemaContent stored) {
+        return type == stored.type()
+                && references.equals(stored.references())
+                && Objects.requireNonNullElse(metadata, "").equals(stored.metadata())
+                && Objects.requireNonNullElse(ruleSet, "").equals(stored.ruleSet())
+                && text.equals(stored.text().expand());
+    }
+
     /** Whether a stored schema has the metadata and rule set that the request names. */
     boolean accepts(SchemaContent stored) {
         return (metadata == null || metadata.equals(stored.metadata()))

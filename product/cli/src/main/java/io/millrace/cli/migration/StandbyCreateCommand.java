@@ -49,6 +49,8 @@ import picocli.CommandLine.Option;
           millrace standby create --from promoted:9092 --rewind\
         """)
 final class StandbyCreateCommand extends StandbySubcommand {
+    private static final int NAMES_MAX = 20;
+
     @Option(names = "--from", paramLabel = "HOST:PORT", required = true, description = "A broker of the primary.")
     String from = "";
 
@@ -126,9 +128,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
             new OwnNames(admin, own, before, link).requireGroupsKept(primary);
             OwnNames.uncopiedGroups(primary, link).ifPresent(this::warn);
             Optional<SchemaMirror> schemas = checkSchemas(admin, primary, own);
-            if (rewinds) {
-                showRewind(admin, preview, link, omitted);
-            }
+            showSurplus(surplus(admin, preview, link, omitted));
             if (!isConfirmed(
                     confirmation,
                     () -> "This makes this cluster the standby of " + from + ". The copied topics become read-only"
@@ -250,8 +250,11 @@ final class StandbyCreateCommand extends StandbySubcommand {
     private void requireDirection(Primary own, Primary other) {
         // During a planned switch each names the other, and this command cancels the switch.
         if (other.standbyOf().equals(own.clusterId()) && !own.standbyOf().equals(other.clusterId())) {
-            throw CliException.failed(from
-                    + " is the standby of this cluster. To exchange the roles, run 'millrace standby promote' there.");
+            throw CliException.failed(
+                    from
+                            + (other.isStandby()
+                                    ? " is the standby of this cluster. To exchange the roles, run 'millrace standby promote' there."
+                                    : " is the former primary of this cluster. To make it the standby, run 'millrace standby create --from HOST:PORT --rewind' there, with the address of this cluster."));
         }
         if (own.standbyOf().isEmpty() && isPromotedFrom(own, other) && !isPromotedFrom(other, own)) {
             throw CliException.failed("This cluster was promoted in the place of " + from
@@ -280,7 +283,8 @@ final class StandbyCreateCommand extends StandbySubcommand {
     }
 
     /** @param link with the patterns of the command, which replace those of a present link unless they are omitted */
-    private void showRewind(ClusterAdmin admin, RewindPreview preview, StandbyLink link, List<Setting> omitted) {
+    private static Map<String, Long> surplus(
+            ClusterAdmin admin, RewindPreview preview, StandbyLink link, List<Setting> omitted) {
         StandbyStatus status = preview.status();
         boolean hasLink = !status.state().equals(StandbyStatus.NONE);
         Predicate<String> selection = StandbyLink.selection(
@@ -290,8 +294,16 @@ final class StandbyCreateCommand extends StandbySubcommand {
                 hasLink && omitted.contains(Setting.EXCLUDED)
                         ? status.selection().excluded()
                         : link.excluded());
-        Map<String, Long> surplus = preview.surplus(new OffsetReader(admin), selection);
-        if (!surplus.isEmpty()) {
+        return preview.surplus(new OffsetReader(admin), selection);
+    }
+
+    /** @param surplus the number of records that only this cluster has, by topic */
+    private void showSurplus(Map<String, Long> surplus) {
+        if (!surplus.isEmpty() && !rewinds) {
+            warn("These topics are not copied, because they have records that the primary lacks: "
+                    + Amounts.firstOf(List.copyOf(surplus.keySet()), NAMES_MAX)
+                    + ". To put those records aside and copy the topics, add --rewind.");
+        } else if (!surplus.isEmpty()) {
             surplus.forEach((topic, records) ->
                     err().println("Records that only this cluster has in " + topic + ": " + records));
             err().println(

@@ -85,7 +85,10 @@ public final class StatusReport {
                 : Math.max(0, now.timeMs() - found.saved.timeMs());
         List<Refusal> refusals = new ArrayList<>();
         if (link.phase() == StandbyLink.Phase.FOLLOWING) {
-            refusals.addAll(refusalsOfSwitch(found, !problem.isEmpty(), lagMs));
+            refusals.addAll(
+                    hasGivenUpRole
+                            ? List.of(new Refusal(false, false, problem))
+                            : refusalsOfSwitch(found, !problem.isEmpty(), lagMs));
         }
         if (!PairRules.hasBegun(link, role)) {
             refusals.addAll(refusalsOfAny(image, found));
@@ -148,7 +151,8 @@ public final class StatusReport {
             return found.failure;
         }
         return now.steadyMs() - found.activeMs > SILENCE_MS
-                ? "The other cluster or this one does not answer. Check both, and the network between them."
+                ? "The other cluster or this one has not answered for " + Amounts.duration(SILENCE_MS)
+                        + ". Check both, and the network between them. The copy of a very large schema registry can also take that long."
                 : "";
     }
 

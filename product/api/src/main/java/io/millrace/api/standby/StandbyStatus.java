@@ -53,6 +53,9 @@ public record StandbyStatus(
     /** The primary has deleted the topic, and this cluster still keeps it. */
     public static final String DELETED = "deleted";
 
+    /** Of a topic that neither takes nor copies records, as in a former primary before its rewind. */
+    public static final String READ_ONLY = "read-only";
+
     /** The problem of a topic names this option if a rewind would truncate the topic. */
     public static final String REWIND_OPTION = "--rewind";
 

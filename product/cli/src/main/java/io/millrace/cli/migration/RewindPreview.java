@@ -37,6 +37,18 @@ record RewindPreview(Primary own, Primary primary, StandbyStatus status) {
         return surplus;
     }
 
+    /** Returns the topics that the rewind cannot truncate because the primary lacks some of their partitions, with their numbers of partitions. */
+    SortedMap<String, Integer> topicsWithMorePartitions(Predicate<String> selection) {
+        SortedMap<String, Integer> topics = new TreeMap<>();
+        sharedEnds(selection).keySet().forEach(partition -> {
+            Source theirs = primary.topics().get(partition.topic());
+            if (theirs != null && partition.partition() >= theirs.partitions()) {
+                topics.merge(partition.topic(), partition.partition() + 1, Math::max);
+            }
+        });
+        return topics;
+    }
+
     /** Returns the offset up to which both clusters have the same records, for each partition that the rewind can truncate. */
     Map<TopicPartition, Long> sharedEnds(Predicate<String> selection) {
         Map<TopicPartition, Long> shared = new HashMap<>();
@@ -59,13 +71,18 @@ record RewindPreview(Primary own, Primary primary, StandbyStatus status) {
                 .filter(standing -> standing.kind() == PairRole.Kind.DEPOSED)
                 .isPresent();
         if (!own.standbyOf().isEmpty() && !isDeposed) {
-            return status.stoppedTopics().stream()
-                    .anyMatch(row -> row.name().equals(name) && row.problem().contains(StandbyStatus.REWIND_OPTION));
+            return status.topics().stream().anyMatch(row -> row.name().equals(name) && awaitsRewind(row));
         }
         return isDeposed
                 || primary.standing().flatMap(Standing::formerSelection).isPresent()
                 || theirs.filter(source -> source.promotedFrom().equals(topic.id()))
                         .isPresent();
+    }
+
+    /** A topic is still read-only if the link has only just begun, and has not compared it yet. */
+    private static boolean awaitsRewind(StandbyStatus.Topic row) {
+        return row.state().equals(StandbyStatus.READ_ONLY)
+                || (row.state().equals(StandbyStatus.STOPPED) && row.problem().contains(StandbyStatus.REWIND_OPTION));
     }
 
     /** After promotions in both directions, the later one has the higher leader epoch. */

@@ -128,11 +128,16 @@ final class StandbyCreateCommand extends StandbySubcommand {
             new OwnNames(admin, own, before, link).requireGroupsKept(primary);
             OwnNames.uncopiedGroups(primary, link).ifPresent(this::warn);
             Optional<SchemaMirror> schemas = checkSchemas(admin, primary, own);
-            showSurplus(surplus(admin, preview, link, omitted));
+            Predicate<String> selection = selection(before, link, omitted);
+            if (rewinds) {
+                requirePartitions(preview.topicsWithMorePartitions(selection));
+            }
+            Map<String, Long> surplus = preview.surplus(new OffsetReader(admin), selection);
+            showSurplus(surplus);
             if (!isConfirmed(
                     confirmation,
                     () -> "This makes this cluster the standby of " + from + ". The copied topics become read-only"
-                            + (rewinds ? ", and lose the records that the primary lacks." : "."))) {
+                            + (rewinds ? ", and the records that the primary lacks are put aside." : "."))) {
                 return ExitCode.DONE;
             }
             schemas.ifPresent(SchemaMirror::separateIds);
@@ -145,6 +150,9 @@ final class StandbyCreateCommand extends StandbySubcommand {
                     .forEach(this::warn);
             printResult(
                     "This cluster is now the standby of " + link.primaryAddress() + ". " + describe(settings, before)
+                            + (rewinds || surplus.isEmpty()
+                                    ? ""
+                                    : " Topics with records that the primary lacks wait for --rewind.")
                             + " 'millrace standby status' shows its progress.",
                     "primaryId",
                     link.primaryId(),
@@ -283,18 +291,27 @@ final class StandbyCreateCommand extends StandbySubcommand {
     }
 
     /** @param link with the patterns of the command, which replace those of a present link unless they are omitted */
-    private static Map<String, Long> surplus(
-            ClusterAdmin admin, RewindPreview preview, StandbyLink link, List<Setting> omitted) {
-        StandbyStatus status = preview.status();
+    private static Predicate<String> selection(StandbyStatus status, StandbyLink link, List<Setting> omitted) {
         boolean hasLink = !status.state().equals(StandbyStatus.NONE);
-        Predicate<String> selection = StandbyLink.selection(
+        return StandbyLink.selection(
                 hasLink && omitted.contains(Setting.INCLUDED)
                         ? status.selection().included()
                         : link.included(),
                 hasLink && omitted.contains(Setting.EXCLUDED)
                         ? status.selection().excluded()
                         : link.excluded());
-        return preview.surplus(new OffsetReader(admin), selection);
+    }
+
+    /** @param partitions of the topics that have more here than in the primary */
+    private void requirePartitions(Map<String, Integer> partitions) {
+        if (!partitions.isEmpty()) {
+            List<String> topicsWithCounts = partitions.entrySet().stream()
+                    .map(topic -> topic.getKey() + " (" + topic.getValue() + ')')
+                    .toList();
+            throw CliException.failed("These topics cannot be rewound, because they have more partitions here than in "
+                    + from + ": " + Amounts.firstOf(topicsWithCounts, NAMES_MAX)
+                    + ". Run 'millrace topic alter TOPIC --partitions N' there, or leave them out with --exclude.");
+        }
     }
 
     /** @param surplus the number of records that only this cluster has, by topic */

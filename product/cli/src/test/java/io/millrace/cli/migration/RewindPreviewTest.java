@@ -46,6 +46,26 @@ class RewindPreviewTest {
                 .isEqualTo(Map.of(ORDERS, 5L));
     }
 
+    @Test
+    void topicThatTheNewLinkHasNotComparedYetCounts() {
+        var held = new StandbyStatus.Topic("orders", StandbyStatus.READ_ONLY, 0, 0, "", "");
+
+        assertThat(preview(Kind.STANDBY, OF_FORMER, OF_PROMOTED, List.of(held)).sharedEnds(_ -> true))
+                .isEqualTo(Map.of(ORDERS, 5L));
+    }
+
+    @Test
+    void namesTheTopicsWhosePartitionsTheFailoverHasLost() {
+        Map<String, Source> grown =
+                Map.of("orders", new Source("e", 3, 0, "", List.of()), "new", new Source("n", 2, 0, "", List.of()));
+        var preview = preview(Kind.DEPOSED, grown, OF_PROMOTED, List.of());
+
+        assertThat(preview.topicsWithMorePartitions(_ -> true)).isEqualTo(Map.of("orders", 3));
+        assertThat(preview.topicsWithMorePartitions("new"::equals)).isEmpty();
+        assertThat(preview(Kind.DEPOSED, OF_FORMER, OF_PROMOTED, List.of()).topicsWithMorePartitions(_ -> true))
+                .isEmpty();
+    }
+
     private static RewindPreview preview(
             Kind kind, Map<String, Source> own, Map<String, Source> ofPrimary, List<StandbyStatus.Topic> rows) {
         return new RewindPreview(

@@ -135,7 +135,8 @@ public record ImportedVersion(
                     .findFirst()
                     .orElseThrow()
                     .label();
-            throw conflict("the id belongs to another schema here, that of " + user + ". Use an empty registry.");
+            throw conflict("the id belongs to another schema here, that of " + user
+                    + ". The text, the references, the metadata or the rules differ. Use an empty registry.");
         }
         if (hasOtherGuid(known)) {
             throw conflict("the id has the GUID " + known.guid() + " here, not " + guid + ". Use an empty registry.");

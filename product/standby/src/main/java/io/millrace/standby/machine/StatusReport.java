@@ -33,7 +33,8 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 public final class StatusReport {
     /** Follows the reason for which a copy has stopped. */
     public static final String ADVICE_FOR_STOPS =
-            " The copy is kept, also in a promotion. To copy the topic again, delete it here while the link is following.";
+            " The copy is kept, also in a promotion. To copy the topic again, delete it here while the link is following."
+                    + " If it has records that the primary lacks, then keep them with 'millrace topic undelete TOPIC --as NAME'.";
 
     /** A failure is shown when it has lasted so long. An election on either side ends earlier. */
     private static final long PATIENCE_MS = 5_000;
@@ -45,9 +46,6 @@ public final class StatusReport {
     private static final long SWITCH_LAG_MS_MAX = 30_000;
 
     private static final int NAMES_MAX = 20;
-
-    /** The state of a topic that neither takes nor copies records, as in a former primary before its rewind. */
-    private static final String READ_ONLY = "read-only";
 
     /** The state of a topic that a rewind has emptied, because the primary lacks it. */
     private static final String REWOUND = "rewound";
@@ -306,7 +304,9 @@ public final class StatusReport {
             return REWOUND;
         }
         boolean isHeld = StandbyMarks.of(image, topic.name()).role() == CopyMark.Role.HELD;
-        return isHeld && !note.isStopped() ? READ_ONLY : note.state().word();
+        return isHeld && !note.isStopped()
+                ? StandbyStatus.READ_ONLY
+                : note.state().word();
     }
 
     /** Joins the parts of all brokers: the director's, and the topics that leaders have stopped. */

@@ -107,8 +107,10 @@ sealed interface TopicStep {
                     + StandbyStatus.REWIND_OPTION + '.');
         }
         if (local.ends().size() > source.partitions()) {
-            return new Conflict(
-                    "It has more partitions here than in the primary. Add them there, or delete the topic here.");
+            return new Conflict("It has more partitions here than in the primary. Add them there"
+                    + (hasRecords
+                            ? ". Until then it keeps its records, also those that the primary lacks."
+                            : ", or delete the topic here."));
         }
         List<Long> offsets = new ArrayList<>();
         boolean isIncomplete = false;

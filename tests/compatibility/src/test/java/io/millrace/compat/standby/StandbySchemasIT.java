@@ -46,9 +46,6 @@ class StandbySchemasIT {
             assertThat(register(west, files, "orders-value", "long")).isGreaterThan(lostId);
             east.startAgain();
             east.awaitStatus("was promoted by force");
-            assertThat(west.refusalToFollow(east)).contains("is the former primary of this cluster", "--rewind");
-            assertThat(east.millrace("standby", "promote").assertFailed().err()).contains("--rewind");
-            assertThat(east.follow(west, "--dry-run").err()).contains("not copied", "lacks: orders.", "--rewind");
 
             east.follow(west, "--rewind");
             east.awaitCut();

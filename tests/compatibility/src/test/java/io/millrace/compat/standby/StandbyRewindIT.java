@@ -1,0 +1,46 @@
+package io.millrace.compat.standby;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIf;
+
+/** The commands tell the operator of a former primary what happens to the records that only that cluster has. */
+@DisabledIf("io.millrace.compat.BrokerUnderTest#isApacheKafka")
+class StandbyRewindIT {
+    @Test
+    void eachAdviceLeadsToARewindThatKeepsTheLostRecords() {
+        try (var east = Region.single("rewind-east");
+                var west = Region.single("rewind-west")) {
+            east.write("orders", List.of("shared"));
+            west.follow(east);
+            west.awaitCut();
+            west.kill();
+            east.write("orders", List.of("lost"));
+            east.millrace("topic", "alter", "orders", "--partitions", "2").assertSucceeded();
+            east.kill();
+            west.startAgain();
+            west.millrace("standby", "promote", "--force").assertSucceeded();
+            east.startAgain();
+            east.awaitStatus("was promoted by force");
+
+            assertThat(west.refusalToFollow(east)).contains("is the former primary of this cluster", "--rewind");
+            assertThat(east.millrace("standby", "promote").assertFailed().err()).contains("--rewind");
+            assertThat(east.follow(west).err()).contains("not copied", "lacks: orders.", "--rewind");
+            assertThat(east.refusalToFollow(west)).contains("cannot be rewound", "orders (2)");
+
+            west.millrace("topic", "alter", "orders", "--partitions", "2").assertSucceeded();
+            assertThat(east.follow(west, "--rewind").err()).contains("only this cluster has in orders: 1");
+            east.awaitCut();
+
+            assertThat(east.millrace("consume", "orders", "--until-end").lines())
+                    .containsExactly("shared");
+            Awaitility.await()
+                    .atMost(Region.LIMIT)
+                    .untilAsserted(() ->
+                            assertThat(east.millrace("topic", "unknown").out()).contains("orders"));
+        }
+    }
+}

@@ -150,9 +150,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
                     .forEach(this::warn);
             printResult(
                     "This cluster is now the standby of " + link.primaryAddress() + ". " + describe(settings, before)
-                            + (rewinds || surplus.isEmpty()
-                                    ? ""
-                                    : " Topics with records that the primary lacks wait for --rewind.")
+                            + describeUncopied(surplus, preview.otherStoppedTopics(selection))
                             + " 'millrace standby status' shows its progress.",
                     "primaryId",
                     link.primaryId(),
@@ -244,6 +242,14 @@ final class StandbyCreateCommand extends StandbySubcommand {
                         : " Other copies that exist already go on, until you delete them here.");
     }
 
+    private String describeUncopied(Map<String, Long> surplus, List<String> stopped) {
+        return (rewinds || surplus.isEmpty() ? "" : " Topics with records that the primary lacks wait for --rewind.")
+                + (stopped.isEmpty()
+                        ? ""
+                        : " These topics had stopped, and are not copied until their problems are solved: "
+                                + Amounts.firstOf(stopped, NAMES_MAX) + '.');
+    }
+
     /** A cluster that another one has replaced gets no records, although its standby would look healthy. */
     private void requireNotReplaced(StandbyStatus ofPrimary) {
         if (ofPrimary.hasGivenUpRole()) {
@@ -324,7 +330,8 @@ final class StandbyCreateCommand extends StandbySubcommand {
             surplus.forEach((topic, records) ->
                     err().println("Records that only this cluster has in " + topic + ": " + records));
             err().println(
-                            "The numbers include the markers of transactions. The brokers keep the records as unknown logs, one for each partition. That of a compacted topic also has the records that both clusters have. 'millrace topic unknown' names them, and 'millrace topic adopt ID --as NAME' makes a topic of each."
+                            "The numbers count offsets, so they include the markers of transactions. If a transaction has committed only here, its marker may be all that counts, but all its records are put aside."
+                                    + " The brokers keep the records as unknown logs, one for each partition. That of a compacted topic also has the records that both clusters have. 'millrace topic unknown' names them, and 'millrace topic adopt ID --as NAME' makes a topic of each."
                                     + " Records in tiered storage cannot be put aside: such a topic keeps them and stops, and 'millrace standby status' names it.");
             err().flush();
         }

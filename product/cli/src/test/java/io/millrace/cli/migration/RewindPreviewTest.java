@@ -66,6 +66,20 @@ class RewindPreviewTest {
                 .isEmpty();
     }
 
+    @Test
+    void namesTheStoppedTopicsThatARewindDoesNotHelp() {
+        var preview = preview(
+                Kind.STANDBY,
+                OF_FORMER,
+                OF_PROMOTED,
+                List.of(
+                        StandbyStatus.Topic.stopped("orders", "Run it again with " + StandbyStatus.REWIND_OPTION),
+                        StandbyStatus.Topic.stopped("new", "It has records of its own.")));
+
+        assertThat(preview.otherStoppedTopics(_ -> true)).containsExactly("new");
+        assertThat(preview.otherStoppedTopics("orders"::equals)).isEmpty();
+    }
+
     private static RewindPreview preview(
             Kind kind, Map<String, Source> own, Map<String, Source> ofPrimary, List<StandbyStatus.Topic> rows) {
         return new RewindPreview(

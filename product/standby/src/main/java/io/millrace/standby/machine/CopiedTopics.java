@@ -222,15 +222,17 @@ final class CopiedTopics {
             }
             changes.add(StateParts.COPY_DELAYS.set(
                     topic.name(), new CopyDelays(Optional.of(sinceMs), before.settings(), before.purge())));
-            String cause = CopyQueries.hasNoSource(at.image(), topic)
-                    ? "The primary lacked it at the rewind, so it stays empty, and its records stay aside"
-                    : "The primary has deleted it";
+            boolean isRewound = CopyQueries.hasNoSource(at.image(), topic);
+            String cause = isRewound
+                    ? "The primary lacked it at the rewind, so it stays empty, and its records stay aside."
+                    : "The primary has deleted it.";
+            String delayed = isRewound ? "The primary lacks it, so this empty topic was to be deleted." : cause;
             notes.put(
                     topic.name(),
                     primary.topics().containsKey(topic.name()) && isSelected(topic.name())
-                            ? TopicNote.stopped(cause + ", and has a new topic of this name. " + kept
+                            ? TopicNote.stopped(cause + " The primary has a new topic of this name. " + kept
                                     + ". To copy the new one now, delete it here.")
-                            : new TopicNote(CopyRow.State.DELETED, cause + ". " + kept + '.', cause + '.', 0));
+                            : new TopicNote(CopyRow.State.DELETED, cause + ' ' + kept + '.', delayed, 0));
         }
         // The deletion of a copy marks it as incomplete, but the primary no longer has these topics either.
         List<StateChange<?, ?>> complete = due.stream()

@@ -86,7 +86,8 @@ sealed interface TopicStep {
         return surplus == 0
                 ? step
                 : new Conflict(
-                        "This cluster has a topic of this name with records of its own. Delete it here, or leave it out with --exclude.");
+                        "This cluster has a topic of this name with records of its own. Leave it out with --exclude."
+                                + " Or delete it here, and then keep its records with 'millrace topic undelete TOPIC --as NAME'.");
     }
 
     private static TopicStep rewind(Local local, DescribePrimaryCall.Source source, long surplus, boolean mayTruncate) {

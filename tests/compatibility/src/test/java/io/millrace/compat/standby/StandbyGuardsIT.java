@@ -87,7 +87,7 @@ class StandbyGuardsIT {
 
             standby.awaitStatus(
                     "deleted: The primary has deleted it",
-                    "recreated: The primary has deleted it, and has a new topic");
+                    "recreated: The primary has deleted it. The primary has a new topic");
             for (String topic : List.of("deleted", "recreated", "purged", "shortened")) {
                 assertThat(standby.read(topic)).as(topic).isEqualTo(RECORDS);
             }

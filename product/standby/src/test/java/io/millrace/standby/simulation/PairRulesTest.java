@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.api.standby.AnnounceRoleCall;
 import io.millrace.api.standby.CreateStandbyCall;
 import io.millrace.api.standby.PromoteStandbyCall;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.command.CommandProcessor;
 import io.millrace.metadata.standby.CopyMark;
+import io.millrace.metadata.standby.CopyProgress;
 import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.RoleEpoch;
 import io.millrace.metadata.standby.StandbyLink;
@@ -72,6 +74,20 @@ class PairRulesTest {
         assertThatThrownBy(() -> create(toWest(), List.of(), Optional.empty())).hasMessageContaining("another cluster");
         assertThatThrownBy(() -> announce(toWest(), first.next(pair.west.id, 1), List.of(), false))
                 .hasMessageContaining("another cluster");
+    }
+
+    @Test
+    void onlyASwitchForgetsTheCountOfTheOtherCluster() {
+        CopyProgress progress = StandbyMarks.progress(east.image(), pair.west.id);
+        east.apply(StandbyMarks.store(progress.withMetadata(7, 0, progress.digests())));
+        ClusterImage counted = east.image();
+
+        create(toWest(), List.of(), Optional.empty());
+        assertThat(StandbyMarks.progress(east.image(), pair.west.id).count()).isEqualTo(7);
+
+        east.disk.image = counted;
+        create(toWest(), List.of(), Optional.of(first));
+        assertThat(StandbyMarks.progress(east.image(), pair.west.id).count()).isZero();
     }
 
     @Test

@@ -140,8 +140,13 @@ final class LinkProof {
                 Duration.ofMillis(from.admin().clients().timeoutMs()),
                 () -> AdminResponses.await(from.admin().describeCluster().nodes()).stream()
                         .sorted(Comparator.comparingInt(Node::id))
-                        .flatMap(broker -> problem(from, broker, request).stream())
+                        .flatMap(broker -> lastingProblem(from, broker, request).stream())
                         .findFirst());
+    }
+
+    /** Tries twice, because a probe has only seconds, which a busy broker can need for its first TLS connection. */
+    private Optional<String> lastingProblem(End from, Node broker, ProbeClusterCall.Request request) {
+        return problem(from, broker, request).flatMap(_ -> problem(from, broker, request));
     }
 
     private Optional<String> problem(End from, Node broker, ProbeClusterCall.Request request) {

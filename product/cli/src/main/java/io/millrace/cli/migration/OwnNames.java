@@ -98,7 +98,8 @@ record OwnNames(ClusterAdmin standby, Primary own, StandbyStatus before, Standby
         return AdminResponses.await(admin.listGroups().all()).stream().map(GroupListing::groupId);
     }
 
-    private static Optional<String> names(Stream<String> all) {
+    /** Returns the first few names in alphabetical order, or empty if there are none. */
+    static Optional<String> names(Stream<String> all) {
         List<String> names = all.filter(name -> !name.equals(StandbyLink.SAVED_CUT_GROUP))
                 .sorted()
                 .toList();

@@ -10,23 +10,24 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Counts the records that a rewind would put aside.
+ * Counts the offsets that a rewind would put aside.
  *
  * @param own this cluster, with its role towards the primary
  * @param primary with its role towards this cluster
  * @param status of this cluster
  */
 record RewindPreview(Primary own, Primary primary, StandbyStatus status) {
-    /** Returns the numbers by topic, without the topics that lose nothing. */
-    SortedMap<String, Long> surplus(OffsetReader offsets, Predicate<String> selection) {
-        Map<TopicPartition, Long> shared = sharedEnds(selection);
+    /** Returns the numbers of offsets after the {@link #sharedEnds} by topic, without the topics that lose nothing. */
+    static SortedMap<String, Long> surplus(Map<TopicPartition, Long> shared, OffsetReader offsets) {
         Map<TopicPartition, Long> starts = offsets.list(shared.keySet(), OffsetSpec.earliest());
         SortedMap<String, Long> surplus = new TreeMap<>();
         offsets.list(shared.keySet(), OffsetSpec.latest()).forEach((partition, end) -> {
@@ -39,9 +40,9 @@ record RewindPreview(Primary own, Primary primary, StandbyStatus status) {
     }
 
     /** Returns the topics that the rewind cannot truncate because the primary lacks some of their partitions, with their numbers of partitions. */
-    SortedMap<String, Integer> topicsWithMorePartitions(Predicate<String> selection) {
+    SortedMap<String, Integer> topicsWithMorePartitions(Set<TopicPartition> rewound) {
         SortedMap<String, Integer> topics = new TreeMap<>();
-        sharedEnds(selection).keySet().forEach(partition -> {
+        rewound.forEach(partition -> {
             Source theirs = primary.topics().get(partition.topic());
             if (theirs != null && partition.partition() >= theirs.partitions()) {
                 topics.merge(partition.topic(), partition.partition() + 1, Math::max);
@@ -60,10 +61,14 @@ record RewindPreview(Primary own, Primary primary, StandbyStatus status) {
 
     /** Returns the offset up to which both clusters have the same records, for each partition that the rewind can truncate. */
     Map<TopicPartition, Long> sharedEnds(Predicate<String> selection) {
+        Set<String> waiting = status.topics().stream()
+                .filter(RewindPreview::awaitsRewind)
+                .map(StandbyStatus.Topic::name)
+                .collect(Collectors.toSet());
         Map<TopicPartition, Long> shared = new HashMap<>();
         own.topics().forEach((name, topic) -> {
             Optional<Source> theirs = Optional.ofNullable(primary.topics().get(name));
-            if (selection.test(name) && isRewound(name, topic, theirs)) {
+            if (selection.test(name) && isRewound(waiting.contains(name), topic, theirs)) {
                 for (int index = 0; index < topic.partitions(); index++) {
                     shared.put(
                             new TopicPartition(name, index),
@@ -75,12 +80,12 @@ record RewindPreview(Primary own, Primary primary, StandbyStatus status) {
     }
 
     /** A standby rewinds only the topics that wait for that. A former primary also loses the topics that it has created since the promotion. */
-    private boolean isRewound(String name, Source topic, Optional<Source> theirs) {
+    private boolean isRewound(boolean isWaiting, Source topic, Optional<Source> theirs) {
         boolean isDeposed = own.standing()
                 .filter(standing -> standing.kind() == PairRole.Kind.DEPOSED)
                 .isPresent();
         if (!own.standbyOf().isEmpty() && !isDeposed) {
-            return status.topics().stream().anyMatch(row -> row.name().equals(name) && awaitsRewind(row));
+            return isWaiting;
         }
         return isDeposed
                 || primary.standing().flatMap(Standing::formerSelection).isPresent()

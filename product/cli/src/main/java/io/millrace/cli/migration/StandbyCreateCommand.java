@@ -49,8 +49,6 @@ import picocli.CommandLine.Option;
           millrace standby create --from promoted:9092 --rewind\
         """)
 final class StandbyCreateCommand extends StandbySubcommand {
-    private static final int NAMES_MAX = 20;
-
     @Option(names = "--from", paramLabel = "HOST:PORT", required = true, description = "A broker of the primary.")
     String from = "";
 
@@ -128,12 +126,8 @@ final class StandbyCreateCommand extends StandbySubcommand {
             new OwnNames(admin, own, before, link).requireGroupsKept(primary);
             OwnNames.uncopiedGroups(primary, link).ifPresent(this::warn);
             Optional<SchemaMirror> schemas = checkSchemas(admin, primary, own);
-            Predicate<String> selection = selection(before, link, omitted);
-            if (rewinds) {
-                requirePartitions(preview.topicsWithMorePartitions(selection));
-            }
-            Map<String, Long> surplus = preview.surplus(new OffsetReader(admin), selection);
-            showSurplus(surplus);
+            var report = RewindReport.of(preview, link, selection(before, link, omitted), new OffsetReader(admin));
+            report.showSurplus(err(), this::warn);
             if (!isConfirmed(
                     confirmation,
                     () -> "This makes this cluster the standby of " + from + ". The copied topics become read-only"
@@ -150,7 +144,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
                     .forEach(this::warn);
             printResult(
                     "This cluster is now the standby of " + link.primaryAddress() + ". " + describe(settings, before)
-                            + describeUncopied(surplus, preview.otherStoppedTopics(selection))
+                            + report.describeUncopied()
                             + " 'millrace standby status' shows its progress.",
                     "primaryId",
                     link.primaryId(),
@@ -158,8 +152,8 @@ final class StandbyCreateCommand extends StandbySubcommand {
                     link.primaryAddress(),
                     "standbyAddress",
                     PairedClients.addresses(wayBack));
+            return report.needsRewind() ? ExitCode.FAILED : ExitCode.DONE;
         }
-        return ExitCode.DONE;
     }
 
     /** Describes each cluster as the other one sees it, and refuses a primary that this cluster must not follow. */
@@ -242,14 +236,6 @@ final class StandbyCreateCommand extends StandbySubcommand {
                         : " Other copies that exist already go on, until you delete them here.");
     }
 
-    private String describeUncopied(Map<String, Long> surplus, List<String> stopped) {
-        return (rewinds || surplus.isEmpty() ? "" : " Topics with records that the primary lacks wait for --rewind.")
-                + (stopped.isEmpty()
-                        ? ""
-                        : " These topics had stopped, and are not copied until their problems are solved: "
-                                + Amounts.firstOf(stopped, NAMES_MAX) + '.');
-    }
-
     /** A cluster that another one has replaced gets no records, although its standby would look healthy. */
     private void requireNotReplaced(StandbyStatus ofPrimary) {
         if (ofPrimary.hasGivenUpRole()) {
@@ -306,34 +292,5 @@ final class StandbyCreateCommand extends StandbySubcommand {
                 hasLink && omitted.contains(Setting.EXCLUDED)
                         ? status.selection().excluded()
                         : link.excluded());
-    }
-
-    /** @param partitions of the topics that have more here than in the primary */
-    private void requirePartitions(Map<String, Integer> partitions) {
-        if (!partitions.isEmpty()) {
-            List<String> topicsWithCounts = partitions.entrySet().stream()
-                    .map(topic -> topic.getKey() + " (" + topic.getValue() + ')')
-                    .toList();
-            throw CliException.failed("These topics cannot be rewound, because they have more partitions here than in "
-                    + from + ": " + Amounts.firstOf(topicsWithCounts, NAMES_MAX)
-                    + ". Run 'millrace topic alter TOPIC --partitions N' there, or leave them out with --exclude.");
-        }
-    }
-
-    /** @param surplus the number of records that only this cluster has, by topic */
-    private void showSurplus(Map<String, Long> surplus) {
-        if (!surplus.isEmpty() && !rewinds) {
-            warn("These topics are not copied, because they have records that the primary lacks: "
-                    + Amounts.firstOf(List.copyOf(surplus.keySet()), NAMES_MAX)
-                    + ". To put those records aside and copy the topics, add --rewind.");
-        } else if (!surplus.isEmpty()) {
-            surplus.forEach((topic, records) ->
-                    err().println("Records that only this cluster has in " + topic + ": " + records));
-            err().println(
-                            "The numbers count offsets, so they include the markers of transactions. If a transaction has committed only here, its marker may be all that counts, but all its records are put aside."
-                                    + " The brokers keep the records as unknown logs, one for each partition. That of a compacted topic also has the records that both clusters have. 'millrace topic unknown' names them, and 'millrace topic adopt ID --as NAME' makes a topic of each."
-                                    + " Records in tiered storage cannot be put aside: such a topic keeps them and stops, and 'millrace standby status' names it.");
-            err().flush();
-        }
     }
 }

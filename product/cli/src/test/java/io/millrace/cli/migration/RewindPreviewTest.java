@@ -11,6 +11,7 @@ import io.millrace.metadata.standby.RoleEpoch;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
@@ -60,9 +61,9 @@ class RewindPreviewTest {
                 Map.of("orders", new Source("e", 3, 0, "", List.of()), "new", new Source("n", 2, 0, "", List.of()));
         var preview = preview(Kind.DEPOSED, grown, OF_PROMOTED, List.of());
 
-        assertThat(preview.topicsWithMorePartitions(_ -> true)).isEqualTo(Map.of("orders", 3));
-        assertThat(preview.topicsWithMorePartitions("new"::equals)).isEmpty();
-        assertThat(preview(Kind.DEPOSED, OF_FORMER, OF_PROMOTED, List.of()).topicsWithMorePartitions(_ -> true))
+        assertThat(withMorePartitions(preview, _ -> true)).isEqualTo(Map.of("orders", 3));
+        assertThat(withMorePartitions(preview, "new"::equals)).isEmpty();
+        assertThat(withMorePartitions(preview(Kind.DEPOSED, OF_FORMER, OF_PROMOTED, List.of()), _ -> true))
                 .isEmpty();
     }
 
@@ -78,6 +79,10 @@ class RewindPreviewTest {
 
         assertThat(preview.otherStoppedTopics(_ -> true)).containsExactly("new");
         assertThat(preview.otherStoppedTopics("orders"::equals)).isEmpty();
+    }
+
+    private static Map<String, Integer> withMorePartitions(RewindPreview preview, Predicate<String> selection) {
+        return preview.topicsWithMorePartitions(preview.sharedEnds(selection).keySet());
     }
 
     private static RewindPreview preview(

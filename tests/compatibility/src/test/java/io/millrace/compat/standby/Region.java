@@ -101,10 +101,14 @@ record Region(StartedCluster cluster, Optional<Path> login) implements AutoClose
     }
 
     ForkedCommand.Result follow(Region primary, String... options) {
+        return createLink(primary, options).assertSucceeded();
+    }
+
+    ForkedCommand.Result createLink(Region primary, String... options) {
         List<String> arguments = new ArrayList<>(List.of("standby", "create", "--from", primary.cluster.bootstrap()));
         primary.login.ifPresent(file -> arguments.addAll(List.of("--from-config", file.toString())));
         arguments.addAll(List.of(options));
-        return millrace(arguments.toArray(String[]::new)).assertSucceeded();
+        return millrace(arguments.toArray(String[]::new));
     }
 
     JsonNode status() {

@@ -107,11 +107,11 @@ class StandbyIT {
         assertRefusesRecords(returned);
         assertThatThrownBy(() -> commitAtEnd(returned, new TopicPartition(Ledger.EVENTS, 0)))
                 .hasMessageContaining("policy");
-        returned.follow(primary);
+        returned.createLink(primary).assertFailed();
         returned.awaitStatus("ledger: Records here that the primary lacks", "--rewind");
         assertThat(returned.millrace("doctor").assertFailed().out()).contains("Topic ledger is not copied");
 
-        assertThat(returned.follow(primary, "--rewind").err()).contains("Records that only this cluster has in ledger");
+        assertThat(returned.follow(primary, "--rewind").err()).contains("Offsets that only this cluster has in ledger");
         ledger.await(10);
         ledger.stop();
         returned.awaitCut();

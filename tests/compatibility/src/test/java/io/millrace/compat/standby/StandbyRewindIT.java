@@ -28,7 +28,7 @@ class StandbyRewindIT {
 
             assertThat(west.refusalToFollow(east)).contains("is the former primary of this cluster", "--rewind");
             assertThat(east.millrace("standby", "promote").assertFailed().err()).contains("--rewind");
-            assertThat(east.follow(west).err()).contains("not copied", "lacks: orders.", "--rewind");
+            assertThat(east.createLink(west).assertFailed().err()).contains("not copied", "lacks: orders.", "--rewind");
             assertThat(east.refusalToFollow(west)).contains("cannot be rewound", "orders (2)");
 
             west.millrace("topic", "alter", "orders", "--partitions", "2").assertSucceeded();

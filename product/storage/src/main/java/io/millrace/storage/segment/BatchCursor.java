@@ -70,7 +70,10 @@ public final class BatchCursor {
         if (position >= readLimit && position < limit) {
             skipDamage();
         }
-        if (readLimit - position < RecordBatchFormat.HEADER_SIZE || !load(RecordBatchFormat.HEADER_SIZE)) {
+        // A damaged index can give a negative position.
+        if (position < 0
+                || readLimit - position < RecordBatchFormat.HEADER_SIZE
+                || !load(RecordBatchFormat.HEADER_SIZE)) {
             return false;
         }
         int bytes = RecordBatchFormat.sizeInBytes(chunk, at());

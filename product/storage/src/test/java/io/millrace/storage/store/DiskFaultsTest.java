@@ -389,7 +389,9 @@ class DiskFaultsTest {
         TRUNCATED_IN_AN_ENTRY,
         TRUNCATED_BETWEEN_ENTRIES,
         BIT_FLIPPED_IN_THE_FIRST,
-        BIT_FLIPPED_IN_THE_LAST;
+        BIT_FLIPPED_IN_THE_LAST,
+        NEGATIVE_POSITION_IN_THE_FIRST,
+        NEGATIVE_POSITION_IN_THE_LAST;
 
         void apply(SimStore local, Path file) throws Exception {
             if (!local.disk().exists(file)) {
@@ -404,6 +406,8 @@ class DiskFaultsTest {
                 case TRUNCATED_BETWEEN_ENTRIES -> truncate(local, file, Math.max(0, size - 2 * entry));
                 case BIT_FLIPPED_IN_THE_FIRST -> local.disk().flipBit(file, 3, 1);
                 case BIT_FLIPPED_IN_THE_LAST -> local.disk().flipBit(file, size - entry + 3, 1);
+                case NEGATIVE_POSITION_IN_THE_FIRST -> local.disk().flipBit(file, entry - 4, 7);
+                case NEGATIVE_POSITION_IN_THE_LAST -> local.disk().flipBit(file, size - 4, 7);
             }
         }
 

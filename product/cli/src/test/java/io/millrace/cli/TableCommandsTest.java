@@ -163,7 +163,9 @@ class TableCommandsTest {
         return output;
     }
 
+    /** With {@code --release} it has ten times the schemas, which can take over ten minutes beside other tests. */
     @Test
+    @Timeout(1_800)
     void generatedSchemasAndUntidyJsonGiveTheRowsOfAConsumer() throws Exception {
         compareGeneratedTables("pyiceberg");
     }

@@ -3,6 +3,7 @@ package io.millrace.standby;
 import io.millrace.api.standby.StandbyStatus;
 import io.millrace.broker.access.CopyGuard;
 import io.millrace.broker.api.ChangeSubmitter;
+import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.operation.Operation;
 import io.millrace.coordinator.share.ShareStateStore;
 import io.millrace.metadata.ClusterImage;
@@ -72,7 +73,13 @@ public final class Standby implements AutoCloseable {
                 new CheckOwnLoginOperation(metadata),
                 new PurgeCopyOperation(metadata, replicas),
                 new ReadFinishedJobsOperation(metadata, queues),
-                new DescribeStandbyOperation(this::localStatus));
+                new DescribeStandbyOperation(StandbyStatus.TYPE, this::localStatus),
+                new DescribeStandbyOperation(StandbyStatus.LATEST, this::latestStatus));
+    }
+
+    private StandbyStatus latestStatus() {
+        var _ = CommandResults.latestImage(metadata).join();
+        return localStatus();
     }
 
     /** Adds what a standby and its primary do with the changes of clients. */

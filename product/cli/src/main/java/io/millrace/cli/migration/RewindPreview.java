@@ -7,7 +7,6 @@ import io.millrace.api.standby.StandbyStatus;
 import io.millrace.client.OffsetReader;
 import io.millrace.metadata.standby.PairRole;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -49,14 +48,6 @@ record RewindPreview(Primary own, Primary primary, StandbyStatus status) {
             }
         });
         return topics;
-    }
-
-    /** Returns the topics that have stopped for a reason that a rewind does not end. */
-    List<String> otherStoppedTopics(Predicate<String> selection) {
-        return status.stoppedTopics().stream()
-                .filter(row -> selection.test(row.name()) && !awaitsRewind(row))
-                .map(StandbyStatus.Topic::name)
-                .toList();
     }
 
     /** Returns the offset up to which both clusters have the same records, for each partition that the rewind can truncate. */

@@ -4,27 +4,25 @@ import io.millrace.cli.command.CliException;
 import io.millrace.client.OffsetReader;
 import io.millrace.metadata.standby.StandbyLink;
 import java.io.PrintWriter;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Tells the operator which records a new link puts aside, and which topics it does not copy.
+ * Tells the operator which records a new link puts aside.
  *
  * @param surplus the number of offsets that only this cluster has, by topic
- * @param stopped the topics that have stopped for a reason that a rewind does not end
+ * @param hasTopics whether this cluster has topics that a rewind can truncate
  */
-record RewindReport(boolean rewinds, Map<String, Long> surplus, List<String> stopped) {
+record RewindReport(boolean rewinds, Map<String, Long> surplus, boolean hasTopics) {
     /** @throws CliException if the link rewinds, and a topic has more partitions here than in the primary */
     static RewindReport of(RewindPreview preview, StandbyLink link, Predicate<String> selection, OffsetReader offsets) {
         Map<TopicPartition, Long> shared = preview.sharedEnds(selection);
         if (link.rewinds()) {
             requirePartitions(preview.topicsWithMorePartitions(shared.keySet()), link.primaryAddress());
         }
-        return new RewindReport(
-                link.rewinds(), RewindPreview.surplus(shared, offsets), preview.otherStoppedTopics(selection));
+        return new RewindReport(link.rewinds(), RewindPreview.surplus(shared, offsets), !shared.isEmpty());
     }
 
     private static void requirePartitions(Map<String, Integer> partitions, String primaryAddress) {
@@ -37,34 +35,26 @@ record RewindReport(boolean rewinds, Map<String, Long> surplus, List<String> sto
                 });
     }
 
-    /** Whether the link leaves out topics only because the command lacks {@code --rewind}. */
+    /** Whether the link is going to leave out topics because the command lacks {@code --rewind}. */
     boolean needsRewind() {
         return !rewinds && !surplus.isEmpty();
     }
 
-    void showSurplus(PrintWriter err, Consumer<String> warning) {
+    void show(PrintWriter err, Consumer<String> warning) {
         if (!rewinds) {
             OwnNames.names(surplus.keySet().stream())
                     .map(names -> "These topics are not copied, because they have records that the primary lacks: "
                             + names + ". To put those records aside and copy the topics, add --rewind.")
                     .ifPresent(warning);
-        } else if (!surplus.isEmpty()) {
+        } else if (hasTopics) {
             surplus.forEach(
                     (topic, offsets) -> err.println("Offsets that only this cluster has in " + topic + ": " + offsets));
             err.println(
                     "An offset is a record or the marker of a transaction. If a transaction has committed only here, its earlier records are put aside with its marker."
+                            + " A topic that only this cluster compacts is put aside as a whole, and copied again."
                             + " The brokers keep the records as unknown logs, one for each partition. That of a compacted topic also has the records that both clusters have. 'millrace topic unknown' names them, and 'millrace topic adopt ID --as NAME' makes a topic of each."
                             + " Records in tiered storage cannot be put aside: such a topic keeps them and stops, and 'millrace standby status' names it.");
             err.flush();
         }
-    }
-
-    /** Returns sentences that each begin with a space, or nothing if the link copies all its topics. */
-    String describeUncopied() {
-        return (needsRewind() ? " Topics with records that the primary lacks wait for --rewind." : "")
-                + OwnNames.names(stopped.stream())
-                        .map(names -> " These topics had stopped, and are not copied until their problems are solved: "
-                                + names + '.')
-                        .orElse("");
     }
 }

@@ -11,12 +11,14 @@ import io.millrace.api.standby.StandbyStatus;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.output.Table;
 import io.millrace.client.AdminResponses;
 import io.millrace.client.ClusterAdmin;
 import io.millrace.client.OffsetReader;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.migration.records.ClusterRegistry;
 import io.millrace.migration.schemas.SchemaMirror;
+import io.millrace.protocol.operation.OperationType;
 import io.millrace.system.Amounts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,7 +44,10 @@ import picocli.CommandLine.Option;
         First the brokers of both clusters try to reach each other, because the primary follows this cluster after a switch.
 
         The brokers keep the logins of this command for both clusters, so both must be those of super users. Run it again to
-        change them. Options that you leave out then stay as they are.\
+        change them. Options that you leave out then stay as they are.
+
+        If this cluster has topics already, the command waits until the brokers have compared them with the primary's. It exits
+        with 1 if they cannot copy one.\
         """, footer = """
         Examples:
           millrace standby create --from primary:9092 --from-config primary.properties
@@ -126,14 +132,21 @@ final class StandbyCreateCommand extends StandbySubcommand {
             new OwnNames(admin, own, before, link).requireGroupsKept(primary);
             OwnNames.uncopiedGroups(primary, link).ifPresent(this::warn);
             Optional<SchemaMirror> schemas = checkSchemas(admin, primary, own);
-            var report = RewindReport.of(preview, link, selection(before, link, omitted), new OffsetReader(admin));
-            report.showSurplus(err(), this::warn);
-            if (!isConfirmed(
-                    confirmation,
-                    () -> "This makes this cluster the standby of " + from + ". The copied topics become read-only"
-                            + (rewinds ? ", and the records that the primary lacks are put aside." : "."))) {
-                return ExitCode.DONE;
+            Predicate<String> selection = selection(before, link, omitted);
+            var report = RewindReport.of(preview, link, selection, new OffsetReader(admin));
+            report.show(err(), this::warn);
+            if (confirmation.isDryRun()) {
+                printResult(
+                        change() + "\nNothing was changed.",
+                        "dryRun",
+                        true,
+                        "change",
+                        change(),
+                        "offsetsAhead",
+                        report.surplus());
+                return report.needsRewind() ? ExitCode.FAILED : ExitCode.DONE;
             }
+            confirmation.ask(this::change);
             schemas.ifPresent(SchemaMirror::separateIds);
             Settings settings =
                     admin.call(CreateStandbyCall.TYPE, new CreateStandbyCall.Request(link, List.of(), omitted));
@@ -142,18 +155,39 @@ final class StandbyCreateCommand extends StandbySubcommand {
             PairedClients.introduce(admin, own.clusterId(), primary, link).forEach(this::warn);
             PairedClients.passwords(link, settings.included().isEmpty(), described.users())
                     .forEach(this::warn);
-            printResult(
-                    "This cluster is now the standby of " + link.primaryAddress() + ". " + describe(settings, before)
-                            + report.describeUncopied()
-                            + " 'millrace standby status' shows its progress.",
-                    "primaryId",
-                    link.primaryId(),
-                    "primaryAddress",
-                    link.primaryAddress(),
-                    "standbyAddress",
-                    PairedClients.addresses(wayBack));
-            return report.needsRewind() ? ExitCode.FAILED : ExitCode.DONE;
+            boolean hasTopics = own.topics().keySet().stream().anyMatch(selection);
+            return finish(link, describe(settings, before), hasTopics ? awaitStoppedTopics(admin) : List.of());
         }
+    }
+
+    private String change() {
+        return "This makes this cluster the standby of " + from + ". The copied topics become read-only"
+                + (rewinds ? ", and the records that the primary lacks are put aside." : ".");
+    }
+
+    /** Only the brokers can tell whether a topic that this cluster has already becomes a copy, because they first end its transactions. */
+    private List<StandbyStatus.Topic> awaitStoppedTopics(ClusterAdmin admin) {
+        var _ = admin.find(StandbyStatus.LATEST, new OperationType.Empty());
+        return new StandbyWatch(() -> status(admin), this::printStatus).awaitComparison(followLimit());
+    }
+
+    private int finish(StandbyLink link, String description, List<StandbyStatus.Topic> stopped) {
+        printResult(
+                "This cluster is now the standby of " + link.primaryAddress() + ". " + description
+                        + " 'millrace standby status' shows its progress."
+                        + (stopped.isEmpty() ? "" : "\nBut these topics are not copied:")
+                        + stopped.stream()
+                                .map(topic -> "\n  " + Table.printable(topic.name() + ": " + topic.problem()))
+                                .collect(Collectors.joining()),
+                "primaryId",
+                link.primaryId(),
+                "primaryAddress",
+                link.primaryAddress(),
+                "standbyAddress",
+                PairedClients.addresses(link.own()),
+                "stoppedTopics",
+                stopped.stream().map(StandbyStatus.Topic::name).toList());
+        return stopped.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
     }
 
     /** Describes each cluster as the other one sees it, and refuses a primary that this cluster must not follow. */

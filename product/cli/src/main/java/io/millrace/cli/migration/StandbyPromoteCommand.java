@@ -15,7 +15,6 @@ import io.millrace.cli.output.Table;
 import io.millrace.client.ClusterAdmin;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.system.UntrustedText;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +38,6 @@ import picocli.CommandLine.Option;
           millrace standby promote --force\
         """)
 final class StandbyPromoteCommand extends StandbySubcommand {
-    private static final Duration FOLLOW_MIN = Duration.ofMinutes(1);
-
     @Option(
             names = "--force",
             description = "Do not wait for the primary, which is lost. Its latest records are lost too.")
@@ -66,7 +63,7 @@ final class StandbyPromoteCommand extends StandbySubcommand {
             throw CliException.usage((detaches ? "--detach" : Refusal.PARTIAL_OPTION) + " needs --force.");
         }
         var request = new Request(isForced, allowsPartialTransactions, detaches);
-        var watch = new PromotionWatch(() -> status(admin), this::printStatus);
+        var watch = new StandbyWatch(() -> status(admin), this::printStatus);
         StandbyStatus status = watch.awaitReady(request);
         if (status.state().equals(StandbyStatus.NONE)) {
             return detaches ? detach(admin, status.peer(), request) : alreadyPrimary(watch, status.peer());
@@ -172,7 +169,7 @@ final class StandbyPromoteCommand extends StandbySubcommand {
     }
 
     /** Returns sentences about the other cluster. */
-    private String finish(ClusterAdmin admin, PromotionWatch watch, StandbyStatus before) {
+    private String finish(ClusterAdmin admin, StandbyWatch watch, StandbyStatus before) {
         if (detaches) {
             PairedClients.forgetOther(admin);
             return "It has left the pair, and " + before.primaryAddress() + " goes on as it is.";
@@ -190,12 +187,8 @@ final class StandbyPromoteCommand extends StandbySubcommand {
                         : " becomes its standby. Below feature level 12, only 'millrace standby status' there shows whether it follows.");
     }
 
-    private Duration followLimit() {
-        return Duration.ofMillis(Math.max(FOLLOW_MIN.toMillis(), client.timeoutMs()));
-    }
-
     /** The command may be repeating a switch that was interrupted, or whose former primary did not follow. */
-    private int alreadyPrimary(PromotionWatch watch, Peer peer) {
+    private int alreadyPrimary(StandbyWatch watch, Peer peer) {
         if (confirmation.isDryRun()) {
             throw CliException.failed("This cluster is no standby. Run the drill against the standby.");
         }

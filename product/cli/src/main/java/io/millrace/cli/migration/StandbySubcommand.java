@@ -7,6 +7,7 @@ import io.millrace.cli.output.Table;
 import io.millrace.client.ClusterAdmin;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.system.Amounts;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -16,6 +17,8 @@ import picocli.CommandLine.Mixin;
 
 /** Base of the commands for a standby. */
 abstract class StandbySubcommand extends ResultCommand {
+    private static final Duration FOLLOW_MIN = Duration.ofMinutes(1);
+
     @Mixin
     ClientOptions client = new ClientOptions();
 
@@ -28,6 +31,11 @@ abstract class StandbySubcommand extends ResultCommand {
         try (var admin = new ClusterAdmin(properties)) {
             return run(admin, properties);
         }
+    }
+
+    /** Returns the time for which a command waits until a link follows. */
+    final Duration followLimit() {
+        return Duration.ofMillis(Math.max(FOLLOW_MIN.toMillis(), client.timeoutMs()));
     }
 
     static StandbyStatus status(ClusterAdmin admin) {

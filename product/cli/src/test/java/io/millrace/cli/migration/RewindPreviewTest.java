@@ -67,20 +67,6 @@ class RewindPreviewTest {
                 .isEmpty();
     }
 
-    @Test
-    void namesTheStoppedTopicsThatARewindDoesNotHelp() {
-        var preview = preview(
-                Kind.STANDBY,
-                OF_FORMER,
-                OF_PROMOTED,
-                List.of(
-                        StandbyStatus.Topic.stopped("orders", "Run it again with " + StandbyStatus.REWIND_OPTION),
-                        StandbyStatus.Topic.stopped("new", "It has records of its own.")));
-
-        assertThat(preview.otherStoppedTopics(_ -> true)).containsExactly("new");
-        assertThat(preview.otherStoppedTopics("orders"::equals)).isEmpty();
-    }
-
     private static Map<String, Integer> withMorePartitions(RewindPreview preview, Predicate<String> selection) {
         return preview.topicsWithMorePartitions(preview.sharedEnds(selection).keySet());
     }

@@ -224,7 +224,7 @@ final class CopiedTopics {
                     topic.name(), new CopyDelays(Optional.of(sinceMs), before.settings(), before.purge())));
             boolean isRewound = CopyQueries.hasNoSource(at.image(), topic);
             String cause = isRewound
-                    ? "The primary lacked it at the rewind, so it stays empty, and its records stay aside."
+                    ? "The primary lacks it, so it stays empty. If it had records, the rewind has put them aside."
                     : "The primary has deleted it.";
             String delayed = isRewound ? "The primary lacks it, so this empty topic was to be deleted." : cause;
             notes.put(

@@ -97,7 +97,7 @@ sealed interface TopicStep {
                     + StatusReport.ADVICE_FOR_STOPS);
         }
         if (surplus > 0 && !mayTruncate) {
-            return new Conflict("Records here that the primary lacks: " + surplus
+            return new Conflict("Offsets here that the primary lacks: " + surplus
                     + ". To put them aside and copy the topic, run 'millrace standby create --from HOST:PORT' again with "
                     + StandbyStatus.REWIND_OPTION + '.');
         }

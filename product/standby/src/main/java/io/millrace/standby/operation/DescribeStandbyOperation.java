@@ -20,12 +20,8 @@ import org.apache.kafka.common.resource.ResourceType;
  *
  * @param local returns this broker's part
  */
-public record DescribeStandbyOperation(Supplier<StandbyStatus> local) implements Operation<Empty, StandbyStatus> {
-    @Override
-    public OperationType<Empty, StandbyStatus> type() {
-        return StandbyStatus.TYPE;
-    }
-
+public record DescribeStandbyOperation(OperationType<Empty, StandbyStatus> type, Supplier<StandbyStatus> local)
+        implements Operation<Empty, StandbyStatus> {
     @Override
     public Permission permission() {
         return Permission.onCluster(AclOperation.DESCRIBE);

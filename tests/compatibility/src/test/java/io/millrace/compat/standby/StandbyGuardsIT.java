@@ -67,7 +67,7 @@ class StandbyGuardsIT {
                     .assertSucceeded();
             primary.write("old", List.of("d"));
             standby.write("own", List.of("mine"));
-            standby.follow(primary);
+            assertThat(standby.createLink(primary).assertFailed().out()).contains("not copied:\n  own: ");
             standby.awaitStatus(
                     "own: This cluster has a topic of this name",
                     "and all that the stopped topics have got since they stopped");

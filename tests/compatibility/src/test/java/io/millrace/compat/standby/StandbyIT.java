@@ -108,7 +108,7 @@ class StandbyIT {
         assertThatThrownBy(() -> commitAtEnd(returned, new TopicPartition(Ledger.EVENTS, 0)))
                 .hasMessageContaining("policy");
         returned.createLink(primary).assertFailed();
-        returned.awaitStatus("ledger: Records here that the primary lacks", "--rewind");
+        returned.awaitStatus("ledger: Offsets here that the primary lacks", "--rewind");
         assertThat(returned.millrace("doctor").assertFailed().out()).contains("Topic ledger is not copied");
 
         assertThat(returned.follow(primary, "--rewind").err()).contains("Offsets that only this cluster has in ledger");

@@ -28,6 +28,10 @@ class StandbyRewindIT {
 
             assertThat(west.refusalToFollow(east)).contains("is the former primary of this cluster", "--rewind");
             assertThat(east.millrace("standby", "promote").assertFailed().err()).contains("--rewind");
+            assertThat(east.createLink(west, "--dry-run", "--json")
+                            .assertFailed()
+                            .out())
+                    .contains("\"offsetsAhead\":{\"orders\":1}");
             assertThat(east.createLink(west).assertFailed().err()).contains("not copied", "lacks: orders.", "--rewind");
             assertThat(east.refusalToFollow(west)).contains("cannot be rewound", "orders (2)");
 
@@ -41,6 +45,35 @@ class StandbyRewindIT {
                     .atMost(Region.LIMIT)
                     .untilAsserted(() ->
                             assertThat(east.millrace("topic", "unknown").out()).contains("orders"));
+        }
+    }
+
+    /** No offset differs before the command, so only the brokers can find these stops. */
+    @Test
+    void createNamesTheTopicsThatALostSettingOrPartitionStops() {
+        try (var east = Region.single("stops-east");
+                var west = Region.single("stops-west")) {
+            List.of("compacted", "grown", "same").forEach(topic -> east.write(topic, List.of("shared")));
+            west.follow(east);
+            west.awaitCut();
+            west.kill();
+            east.millrace("topic", "alter", "grown", "--partitions", "2").assertSucceeded();
+            east.millrace("config", "set", "--topic", "compacted", "cleanup.policy=compact")
+                    .assertSucceeded();
+            east.kill();
+            west.startAgain();
+            west.millrace("standby", "promote", "--force").assertSucceeded();
+            east.startAgain();
+
+            assertThat(east.createLink(west).assertFailed().out())
+                    .contains("compacted: This cluster has compacted it", "grown: It has more partitions")
+                    .doesNotContain("same: ");
+
+            west.millrace("topic", "alter", "grown", "--partitions", "2").assertSucceeded();
+            assertThat(east.createLink(west, "--json").assertFailed().out())
+                    .contains("\"stoppedTopics\":[\"compacted\"]");
+            assertThat(east.follow(west, "--rewind", "--json").out()).contains("\"stoppedTopics\":[]");
+            east.awaitCut();
         }
     }
 }

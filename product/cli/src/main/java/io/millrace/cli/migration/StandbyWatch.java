@@ -5,6 +5,7 @@ import io.millrace.api.standby.StandbyStatus;
 import io.millrace.api.standby.StandbyStatus.Peer;
 import io.millrace.api.standby.StandbyStatus.Refusal;
 import io.millrace.cli.command.CliException;
+import io.millrace.cli.output.Table;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -14,17 +15,44 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Time;
 
-/** Waits for the steps of a promotion, by reading the status of the cluster. */
-record PromotionWatch(
-        Supplier<StandbyStatus> status, Consumer<String> progress, LongSupplier nowMs, LongConsumer sleep) {
+/** Waits for the steps of a new link or a promotion, by reading the status of the cluster. */
+record StandbyWatch(Supplier<StandbyStatus> status, Consumer<String> progress, LongSupplier nowMs, LongConsumer sleep) {
     private static final long POLL_MS = 100;
     private static final Duration READY_MAX = Duration.ofSeconds(20);
 
     /** A broker's metadata can be from before the promotion began, but not for this long. */
     private static final Duration STALE_MAX = Duration.ofSeconds(20);
 
-    PromotionWatch(Supplier<StandbyStatus> status, Consumer<String> progress) {
+    /** A link that has not changed compares the topics every five seconds, so it can still show a stop whose cause has just gone. */
+    private static final Duration NEXT_COMPARISON = Duration.ofSeconds(7);
+
+    StandbyWatch(Supplier<StandbyStatus> status, Consumer<String> progress) {
         this(status, progress, Time.SYSTEM::hiResClockMs, Time.SYSTEM::sleep);
+    }
+
+    /**
+     * Waits until the brokers have compared the topics of this cluster with the primary's. Returns the topics that they do not copy.
+     *
+     * @throws CliException if they have not done that in time
+     */
+    List<StandbyStatus.Topic> awaitComparison(Duration limit) {
+        StandbyStatus present = await(limit, each -> !isCompared(each));
+        if (!isCompared(present)) {
+            throw CliException.failed(
+                    ("The link is saved, but the brokers have not compared all topics with the primary's yet. "
+                                            + Table.printable(present.problem()))
+                                    .strip()
+                            + " See 'millrace standby status'. To wait again, repeat this command.");
+        }
+        return present.stoppedTopics().isEmpty()
+                ? List.of()
+                : await(NEXT_COMPARISON, each -> !each.stoppedTopics().isEmpty())
+                        .stoppedTopics();
+    }
+
+    private static boolean isCompared(StandbyStatus present) {
+        return present.state().equals(StandbyStatus.FOLLOWING)
+                && present.topics().stream().noneMatch(topic -> topic.state().equals(StandbyStatus.READ_ONLY));
     }
 
     /** Gives a standby that has just started some seconds, and also groups whose members have just left. Returns the last status. */

@@ -15,15 +15,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class PromotionWatchTest {
+class StandbyWatchTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
     private final AtomicLong sleptMs = new AtomicLong();
 
     /** @param bySecond gives the status at each time */
-    private PromotionWatch watch(LongFunction<StandbyStatus> bySecond) {
-        return new PromotionWatch(
-                () -> bySecond.apply(sleptMs.get() / 1_000), _ -> {}, sleptMs::get, sleptMs::addAndGet);
+    private StandbyWatch watch(LongFunction<StandbyStatus> bySecond) {
+        return new StandbyWatch(() -> bySecond.apply(sleptMs.get() / 1_000), _ -> {}, sleptMs::get, sleptMs::addAndGet);
     }
 
     private static StandbyStatus standby(String state, Refusal... refusals) {
@@ -46,6 +45,36 @@ class PromotionWatchTest {
 
     private static StandbyStatus promoted(String peer) {
         return StandbyStatus.ofPrimary(new Peer(peer, "east:9092", "The reason."));
+    }
+
+    private static StandbyStatus followingWith(String stateOfTopic) {
+        return standby(StandbyStatus.FOLLOWING)
+                .with(List.of(new StandbyStatus.Topic("orders", stateOfTopic, 0, 0, "", "")), List.of());
+    }
+
+    @Test
+    void namesATopicThatStopsAfterALongComparison() {
+        var watch = watch(second -> second < 20
+                ? standby(StandbyStatus.STARTING)
+                : followingWith(second < 40 ? StandbyStatus.READ_ONLY : StandbyStatus.STOPPED));
+
+        assertThat(watch.awaitComparison(LIMIT))
+                .extracting(StandbyStatus.Topic::name)
+                .containsExactly("orders");
+    }
+
+    @Test
+    void doesNotNameAStopThatTheNextComparisonEnds() {
+        var watch = watch(second -> followingWith(second < 5 ? StandbyStatus.STOPPED : StandbyStatus.FOLLOWING));
+
+        assertThat(watch.awaitComparison(LIMIT)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {StandbyStatus.STARTING, StandbyStatus.STOPPED})
+    void failsIfTheLinkDoesNotCompareTheTopics(String state) {
+        assertThatThrownBy(() -> watch(_ -> standby(state)).awaitComparison(LIMIT))
+                .hasMessageContainingAll("The link is saved", "repeat this command");
     }
 
     @Test

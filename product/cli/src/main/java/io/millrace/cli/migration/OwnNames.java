@@ -81,17 +81,19 @@ record OwnNames(ClusterAdmin standby, Primary own, StandbyStatus before, Standby
                                 + names + '.');
     }
 
-    /** Returns a sentence if a standby has topics of its own that the link does not leave out. */
-    static Optional<String> writableTopics(Primary own, StandbyStatus before, CreateStandbyCall.Settings settings) {
+    /** Returns a sentence if a standby has topics that the primary lacks, and that the link does not leave out. */
+    static Optional<String> writableTopics(
+            Primary own, Primary primary, StandbyStatus before, CreateStandbyCall.Settings settings) {
         Set<String> copies =
                 before.topics().stream().map(StandbyStatus.Topic::name).collect(Collectors.toSet());
         return names(own.topics().keySet().stream()
                         .filter(_ -> before.state().equals(StandbyStatus.FOLLOWING))
                         .filter(StandbyLink.selection(settings.included(), settings.excluded()))
-                        .filter(name -> !copies.contains(name)))
+                        .filter(name ->
+                                !copies.contains(name) && !primary.topics().containsKey(name)))
                 .map(
                         names -> "These topics belong to this cluster, but the link does not leave them out: " + names
-                                + ". If the primary has a topic of such a name, it cannot be copied. Name them in --exclude, together with its earlier patterns.");
+                                + ". If the primary gets a topic of such a name, it cannot be copied. Name them in --exclude, together with its earlier patterns.");
     }
 
     private static Stream<String> groups(Admin admin) {

@@ -1,5 +1,6 @@
 package io.millrace.cli.migration;
 
+import com.google.common.collect.Maps;
 import io.millrace.api.standby.DescribePrimaryCall.Primary;
 import io.millrace.api.standby.DescribePrimaryCall.Source;
 import io.millrace.api.standby.DescribePrimaryCall.Standing;
@@ -13,7 +14,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
@@ -52,14 +52,11 @@ record RewindPreview(Primary own, Primary primary, StandbyStatus status) {
 
     /** Returns the offset up to which both clusters have the same records, for each partition that the rewind can truncate. */
     Map<TopicPartition, Long> sharedEnds(Predicate<String> selection) {
-        Set<String> waiting = status.topics().stream()
-                .filter(RewindPreview::awaitsRewind)
-                .map(StandbyStatus.Topic::name)
-                .collect(Collectors.toSet());
+        Map<String, StandbyStatus.Topic> rows = Maps.uniqueIndex(status.topics(), StandbyStatus.Topic::name);
         Map<TopicPartition, Long> shared = new HashMap<>();
         own.topics().forEach((name, topic) -> {
             Optional<Source> theirs = Optional.ofNullable(primary.topics().get(name));
-            if (selection.test(name) && isRewound(waiting.contains(name), topic, theirs)) {
+            if (selection.test(name) && isRewound(Optional.ofNullable(rows.get(name)), topic, theirs)) {
                 for (int index = 0; index < topic.partitions(); index++) {
                     shared.put(
                             new TopicPartition(name, index),
@@ -70,18 +67,25 @@ record RewindPreview(Primary own, Primary primary, StandbyStatus status) {
         return shared;
     }
 
-    /** A standby rewinds only the topics that wait for that. A former primary also loses the topics that it has created since the promotion. */
-    private boolean isRewound(boolean isWaiting, Source topic, Optional<Source> theirs) {
+    /**
+     * A standby rewinds the topics that wait for that, and those that return to the link. A former primary also loses the topics that it has
+     * created since the promotion.
+     *
+     * @param row empty if the topic is not in the present link
+     */
+    private boolean isRewound(Optional<StandbyStatus.Topic> row, Source topic, Optional<Source> theirs) {
         boolean isDeposed = own.standing()
                 .filter(standing -> standing.kind() == PairRole.Kind.DEPOSED)
                 .isPresent();
+        boolean sharesHistory = theirs.filter(source -> source.promotedFrom().equals(topic.id())
+                        || topic.promotedFrom().equals(source.id()))
+                .isPresent();
         if (!own.standbyOf().isEmpty() && !isDeposed) {
-            return isWaiting;
+            return row.map(RewindPreview::awaitsRewind).orElse(sharesHistory);
         }
         return isDeposed
                 || primary.standing().flatMap(Standing::formerSelection).isPresent()
-                || theirs.filter(source -> source.promotedFrom().equals(topic.id()))
-                        .isPresent();
+                || sharesHistory;
     }
 
     /** A topic is still read-only if the link has only just begun, and has not compared it yet. */

@@ -5,7 +5,7 @@ import io.millrace.client.OffsetReader;
 import io.millrace.metadata.standby.StandbyLink;
 import java.io.PrintWriter;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
@@ -35,18 +35,16 @@ record RewindReport(boolean rewinds, Map<String, Long> surplus, boolean hasTopic
                 });
     }
 
-    /** Whether the link is going to leave out topics because the command lacks {@code --rewind}. */
-    boolean needsRewind() {
-        return !rewinds && !surplus.isEmpty();
+    /** Returns sentences if the link is going to leave out topics because the command lacks {@code --rewind}. */
+    Optional<String> missingRewind() {
+        return OwnNames.names(surplus.keySet().stream())
+                .filter(_ -> !rewinds)
+                .map(names -> "These topics would not be copied, because they have records that the primary lacks: "
+                        + names + ". To put those records aside and copy the topics, add --rewind.");
     }
 
-    void show(PrintWriter err, Consumer<String> warning) {
-        if (!rewinds) {
-            OwnNames.names(surplus.keySet().stream())
-                    .map(names -> "These topics are not copied, because they have records that the primary lacks: "
-                            + names + ". To put those records aside and copy the topics, add --rewind.")
-                    .ifPresent(warning);
-        } else if (hasTopics) {
+    void show(PrintWriter err) {
+        if (rewinds && hasTopics) {
             surplus.forEach(
                     (topic, offsets) -> err.println("Offsets that only this cluster has in " + topic + ": " + offsets));
             err.println(

@@ -11,7 +11,6 @@ import io.millrace.api.standby.StandbyStatus;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.output.Table;
 import io.millrace.client.AdminResponses;
 import io.millrace.client.ClusterAdmin;
 import io.millrace.client.OffsetReader;
@@ -29,7 +28,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -134,8 +132,9 @@ final class StandbyCreateCommand extends StandbySubcommand {
             Optional<SchemaMirror> schemas = checkSchemas(admin, primary, own);
             Predicate<String> selection = selection(before, link, omitted);
             var report = RewindReport.of(preview, link, selection, new OffsetReader(admin));
-            report.show(err(), this::warn);
+            report.show(err());
             if (confirmation.isDryRun()) {
+                report.missingRewind().ifPresent(this::warn);
                 printResult(
                         change() + "\nNothing was changed.",
                         "dryRun",
@@ -144,19 +143,19 @@ final class StandbyCreateCommand extends StandbySubcommand {
                         change(),
                         "offsetsAhead",
                         report.surplus());
-                return report.needsRewind() ? ExitCode.FAILED : ExitCode.DONE;
+                return report.missingRewind().isPresent() ? ExitCode.FAILED : ExitCode.DONE;
             }
             confirmation.ask(this::change);
             schemas.ifPresent(SchemaMirror::separateIds);
             Settings settings =
                     admin.call(CreateStandbyCall.TYPE, new CreateStandbyCall.Request(link, List.of(), omitted));
             tellAddresses(primary, described, link.reversed(own.clusterId(), wayBack));
-            OwnNames.writableTopics(own, before, settings).ifPresent(this::warn);
+            OwnNames.writableTopics(own, described, before, settings).ifPresent(this::warn);
             PairedClients.introduce(admin, own.clusterId(), primary, link).forEach(this::warn);
             PairedClients.passwords(link, settings.included().isEmpty(), described.users())
                     .forEach(this::warn);
-            boolean hasTopics = own.topics().keySet().stream().anyMatch(selection);
-            return finish(link, describe(settings, before), hasTopics ? awaitStoppedTopics(admin) : List.of());
+            StandbyStatus compared = own.topics().isEmpty() ? StandbyStatus.NO_STANDBY : awaitComparison(admin);
+            return finish(link, describe(settings), new CopyReport(compared, selection));
         }
     }
 
@@ -166,19 +165,15 @@ final class StandbyCreateCommand extends StandbySubcommand {
     }
 
     /** Only the brokers can tell whether a topic that this cluster has already becomes a copy, because they first end its transactions. */
-    private List<StandbyStatus.Topic> awaitStoppedTopics(ClusterAdmin admin) {
+    private StandbyStatus awaitComparison(ClusterAdmin admin) {
         var _ = admin.find(StandbyStatus.LATEST, new OperationType.Empty());
         return new StandbyWatch(() -> status(admin), this::printStatus).awaitComparison(followLimit());
     }
 
-    private int finish(StandbyLink link, String description, List<StandbyStatus.Topic> stopped) {
+    private int finish(StandbyLink link, String description, CopyReport copies) {
         printResult(
                 "This cluster is now the standby of " + link.primaryAddress() + ". " + description
-                        + " 'millrace standby status' shows its progress."
-                        + (stopped.isEmpty() ? "" : "\nBut these topics are not copied:")
-                        + stopped.stream()
-                                .map(topic -> "\n  " + Table.printable(topic.name() + ": " + topic.problem()))
-                                .collect(Collectors.joining()),
+                        + " 'millrace standby status' shows its progress." + copies.text(),
                 "primaryId",
                 link.primaryId(),
                 "primaryAddress",
@@ -186,8 +181,8 @@ final class StandbyCreateCommand extends StandbySubcommand {
                 "standbyAddress",
                 PairedClients.addresses(link.own()),
                 "stoppedTopics",
-                stopped.stream().map(StandbyStatus.Topic::name).toList());
-        return stopped.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
+                copies.stoppedNames());
+        return copies.stoppedNames().isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
     }
 
     /** Describes each cluster as the other one sees it, and refuses a primary that this cluster must not follow. */
@@ -258,16 +253,11 @@ final class StandbyCreateCommand extends StandbySubcommand {
         return omitted;
     }
 
-    private static String describe(Settings settings, StandbyStatus before) {
+    private static String describe(Settings settings) {
         return "It copies " + (settings.included().isEmpty() ? "all topics" : String.join(", ", settings.included()))
                 + (settings.excluded().isEmpty() ? "" : " but " + String.join(", ", settings.excluded()))
                 + ", and delays deletions by " + Amounts.duration(settings.keepMs()) + '.'
-                + ownGroups(settings.excludedGroups()).map(text -> ' ' + text).orElse("")
-                + (before.topics().isEmpty()
-                                || (settings.included().isEmpty()
-                                        && settings.excluded().isEmpty())
-                        ? ""
-                        : " Other copies that exist already go on, until you delete them here.");
+                + ownGroups(settings.excludedGroups()).map(text -> ' ' + text).orElse("");
     }
 
     /** A cluster that another one has replaced gets no records, although its standby would look healthy. */

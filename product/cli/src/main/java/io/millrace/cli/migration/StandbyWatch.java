@@ -31,11 +31,11 @@ record StandbyWatch(Supplier<StandbyStatus> status, Consumer<String> progress, L
     }
 
     /**
-     * Waits until the brokers have compared the topics of this cluster with the primary's. Returns the topics that they do not copy.
+     * Waits until the brokers have compared the topics of this cluster with the primary's. Returns the status with their result.
      *
      * @throws CliException if they have not done that in time
      */
-    List<StandbyStatus.Topic> awaitComparison(Duration limit) {
+    StandbyStatus awaitComparison(Duration limit) {
         StandbyStatus present = await(limit, each -> !isCompared(each));
         if (!isCompared(present)) {
             throw CliException.failed(
@@ -44,10 +44,7 @@ record StandbyWatch(Supplier<StandbyStatus> status, Consumer<String> progress, L
                                     .strip()
                             + " See 'millrace standby status'. To wait again, repeat this command.");
         }
-        return present.stoppedTopics().isEmpty()
-                ? List.of()
-                : await(NEXT_COMPARISON, each -> !each.stoppedTopics().isEmpty())
-                        .stoppedTopics();
+        return await(NEXT_COMPARISON, each -> !each.stoppedTopics().isEmpty());
     }
 
     private static boolean isCompared(StandbyStatus present) {

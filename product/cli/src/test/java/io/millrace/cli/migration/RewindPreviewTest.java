@@ -39,11 +39,21 @@ class RewindPreviewTest {
     @Test
     void standbyLosesNothingOfTheTopicsThatItCopies() {
         var waiting = StandbyStatus.Topic.stopped("orders", "Run it again with " + StandbyStatus.REWIND_OPTION);
+        var copied = new StandbyStatus.Topic("orders", StandbyStatus.FOLLOWING, 0, 0, "", "");
 
-        assertThat(preview(Kind.STANDBY, OF_FORMER, OF_PROMOTED, List.of()).sharedEnds(_ -> true))
+        assertThat(preview(Kind.STANDBY, OF_FORMER, OF_PROMOTED, List.of(copied))
+                        .sharedEnds(_ -> true))
                 .isEmpty();
         assertThat(preview(Kind.STANDBY, OF_FORMER, OF_PROMOTED, List.of(waiting))
                         .sharedEnds(_ -> true))
+                .isEqualTo(Map.of(ORDERS, 5L));
+    }
+
+    @Test
+    void topicThatReturnsToTheLinkCountsButATopicOfTheStandbyDoesNot() {
+        assertThat(preview(Kind.STANDBY, OF_FORMER, OF_PROMOTED, List.of()).sharedEnds(_ -> true))
+                .isEqualTo(Map.of(ORDERS, 5L));
+        assertThat(preview(Kind.STANDBY, OF_PROMOTED, OF_FORMER, List.of()).sharedEnds(_ -> true))
                 .isEqualTo(Map.of(ORDERS, 5L));
     }
 

@@ -58,7 +58,7 @@ class StandbyWatchTest {
                 ? standby(StandbyStatus.STARTING)
                 : followingWith(second < 40 ? StandbyStatus.READ_ONLY : StandbyStatus.STOPPED));
 
-        assertThat(watch.awaitComparison(LIMIT))
+        assertThat(watch.awaitComparison(LIMIT).stoppedTopics())
                 .extracting(StandbyStatus.Topic::name)
                 .containsExactly("orders");
     }
@@ -67,7 +67,7 @@ class StandbyWatchTest {
     void doesNotNameAStopThatTheNextComparisonEnds() {
         var watch = watch(second -> followingWith(second < 5 ? StandbyStatus.STOPPED : StandbyStatus.FOLLOWING));
 
-        assertThat(watch.awaitComparison(LIMIT)).isEmpty();
+        assertThat(watch.awaitComparison(LIMIT).stoppedTopics()).isEmpty();
     }
 
     @ParameterizedTest

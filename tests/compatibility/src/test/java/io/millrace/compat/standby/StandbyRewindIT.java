@@ -28,11 +28,10 @@ class StandbyRewindIT {
 
             assertThat(west.refusalToFollow(east)).contains("is the former primary of this cluster", "--rewind");
             assertThat(east.millrace("standby", "promote").assertFailed().err()).contains("--rewind");
-            assertThat(east.createLink(west, "--dry-run", "--json")
-                            .assertFailed()
-                            .out())
-                    .contains("\"offsetsAhead\":{\"orders\":1}");
-            assertThat(east.createLink(west).assertFailed().err()).contains("not copied", "lacks: orders.", "--rewind");
+            var dryRun = east.createLink(west, "--dry-run", "--json").assertFailed();
+            assertThat(dryRun.out()).contains("\"offsetsAhead\":{\"orders\":1}");
+            assertThat(dryRun.err()).contains("would not be copied", "lacks: orders.", "--rewind");
+            assertThat(east.createLink(west).assertFailed().out()).contains("not copied:\n  orders: ", "--rewind");
             assertThat(east.refusalToFollow(west)).contains("cannot be rewound", "orders (2)");
 
             west.millrace("topic", "alter", "orders", "--partitions", "2").assertSucceeded();
@@ -45,6 +44,34 @@ class StandbyRewindIT {
                     .atMost(Region.LIMIT)
                     .untilAsserted(() ->
                             assertThat(east.millrace("topic", "unknown").out()).contains("orders"));
+        }
+    }
+
+    @Test
+    void createNamesWhatHappensToExcludedAndPurgedTopics() {
+        try (var east = Region.single("excluded-east");
+                var west = Region.single("excluded-west")) {
+            List.of("ahead", "equal", "purged").forEach(topic -> east.write(topic, List.of("shared")));
+            west.follow(east);
+            west.awaitCut();
+            west.kill();
+            east.write("ahead", List.of("lost"));
+            east.millrace("topic", "purge", "purged").assertSucceeded();
+            east.kill();
+            west.startAgain();
+            west.millrace("standby", "promote", "--force").assertSucceeded();
+            east.startAgain();
+            east.awaitStatus("was promoted by force");
+
+            assertThat(east.follow(west, "--rewind", "--exclude", "ahead,equal").out())
+                    .contains("in the link before: equal.", "lack records:\n  purged: ");
+            east.write("ahead", List.of("own"));
+
+            var returned = east.follow(west, "--rewind", "--exclude=");
+            assertThat(returned.err())
+                    .contains("only this cluster has in ahead: 2")
+                    .doesNotContain("cannot be copied");
+            assertThat(returned.out()).doesNotContain("in the link before");
         }
     }
 

@@ -56,7 +56,15 @@ record RewindPreview(Primary own, Primary primary, StandbyStatus status) {
         Map<TopicPartition, Long> shared = new HashMap<>();
         own.topics().forEach((name, topic) -> {
             Optional<Source> theirs = Optional.ofNullable(primary.topics().get(name));
-            if (selection.test(name) && isRewound(Optional.ofNullable(rows.get(name)), topic, theirs)) {
+            Optional<StandbyStatus.Topic> row = Optional.ofNullable(rows.get(name));
+            boolean sharesHistory = theirs.filter(
+                            source -> source.promotedFrom().equals(topic.id())
+                                    || topic.promotedFrom().equals(source.id()))
+                    .isPresent();
+            boolean isRewound = isHeld(row)
+                    ? selection.test(name) || sharesHistory
+                    : row.isEmpty() && selection.test(name) && sharesHistory;
+            if (isRewound) {
                 for (int index = 0; index < topic.partitions(); index++) {
                     shared.put(
                             new TopicPartition(name, index),
@@ -68,24 +76,19 @@ record RewindPreview(Primary own, Primary primary, StandbyStatus status) {
     }
 
     /**
-     * A standby rewinds the topics that wait for that, and those that return to the link. A former primary also loses the topics that it has
-     * created since the promotion.
+     * Whether a topic waits for a rewind. All topics of a former primary do, also those that it has created since the promotion.
      *
      * @param row empty if the topic is not in the present link
      */
-    private boolean isRewound(Optional<StandbyStatus.Topic> row, Source topic, Optional<Source> theirs) {
+    private boolean isHeld(Optional<StandbyStatus.Topic> row) {
         boolean isDeposed = own.standing()
                 .filter(standing -> standing.kind() == PairRole.Kind.DEPOSED)
                 .isPresent();
-        boolean sharesHistory = theirs.filter(source -> source.promotedFrom().equals(topic.id())
-                        || topic.promotedFrom().equals(source.id()))
-                .isPresent();
         if (!own.standbyOf().isEmpty() && !isDeposed) {
-            return row.map(RewindPreview::awaitsRewind).orElse(sharesHistory);
+            return row.filter(RewindPreview::awaitsRewind).isPresent();
         }
         return isDeposed
-                || primary.standing().flatMap(Standing::formerSelection).isPresent()
-                || sharesHistory;
+                || primary.standing().flatMap(Standing::formerSelection).isPresent();
     }
 
     /** A topic is still read-only if the link has only just begun, and has not compared it yet. */

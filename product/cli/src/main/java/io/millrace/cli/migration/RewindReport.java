@@ -31,7 +31,7 @@ record RewindReport(boolean rewinds, Map<String, Long> surplus, boolean hasTopic
                     throw CliException.failed(
                             "These topics cannot be rewound, because they have more partitions here than in "
                                     + primaryAddress + ": " + names
-                                    + ". Run 'millrace topic alter TOPIC --partitions N' there, or leave them out with --exclude.");
+                                    + ". Run 'millrace topic alter TOPIC --partitions N' there.");
                 });
     }
 

@@ -105,7 +105,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
             RewindPreview preview = compare(admin, primary);
             Primary own = preview.own();
             Primary described = preview.primary();
-            if (rewinds && own.standbyOf().isEmpty()) {
+            if (!own.isStandby()) {
                 takeFormerSelection(described, omitted);
             }
             var here = new LinkProof.End(
@@ -227,7 +227,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
                         new AnnounceRoleCall.Request(wayBack, standing.epoch(), List.of(), false)));
     }
 
-    /** A former primary that has not been told of the promotion yet has no link from which omitted options could come. */
+    /** Omitted options come from the promoted cluster, because a former primary has no link yet, or one from before the last switch. */
     private void takeFormerSelection(Primary promoted, List<Setting> omitted) {
         promoted.standing()
                 .flatMap(DescribePrimaryCall.Standing::formerSelection)
@@ -236,6 +236,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
                     topics.excluded.addAll(omitted.contains(Setting.EXCLUDED) ? former.excluded() : List.of());
                     groups.given.addAll(
                             groups.given.isEmpty() ? former.excludedGroups().orElse(List.of()) : List.of());
+                    omitted.removeAll(List.of(Setting.INCLUDED, Setting.EXCLUDED));
                 });
     }
 

@@ -27,7 +27,7 @@ class RewindPreviewTest {
         var preview = preview(Kind.DEPOSED, OF_FORMER, OF_PROMOTED, List.of());
 
         assertThat(preview.sharedEnds(_ -> true)).isEqualTo(Map.of(ORDERS, 5L, new TopicPartition("new", 0), 0L));
-        assertThat(preview.sharedEnds("orders"::equals)).containsOnlyKeys(ORDERS);
+        assertThat(preview.sharedEnds(_ -> false)).containsOnlyKeys(ORDERS);
     }
 
     @Test
@@ -53,6 +53,8 @@ class RewindPreviewTest {
     void topicThatReturnsToTheLinkCountsButATopicOfTheStandbyDoesNot() {
         assertThat(preview(Kind.STANDBY, OF_FORMER, OF_PROMOTED, List.of()).sharedEnds(_ -> true))
                 .isEqualTo(Map.of(ORDERS, 5L));
+        assertThat(preview(Kind.STANDBY, OF_FORMER, OF_PROMOTED, List.of()).sharedEnds(_ -> false))
+                .isEmpty();
         assertThat(preview(Kind.STANDBY, OF_PROMOTED, OF_FORMER, List.of()).sharedEnds(_ -> true))
                 .isEqualTo(Map.of(ORDERS, 5L));
     }
@@ -72,7 +74,7 @@ class RewindPreviewTest {
         var preview = preview(Kind.DEPOSED, grown, OF_PROMOTED, List.of());
 
         assertThat(withMorePartitions(preview, _ -> true)).isEqualTo(Map.of("orders", 3));
-        assertThat(withMorePartitions(preview, "new"::equals)).isEmpty();
+        assertThat(withMorePartitions(preview, "new"::equals)).isEqualTo(Map.of("orders", 3));
         assertThat(withMorePartitions(preview(Kind.DEPOSED, OF_FORMER, OF_PROMOTED, List.of()), _ -> true))
                 .isEmpty();
     }

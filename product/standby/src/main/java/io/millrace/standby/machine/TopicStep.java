@@ -64,7 +64,7 @@ sealed interface TopicStep {
 
     /**
      * A topic is held first, so that it gets no record between the check and the copy. A held one that the primary lacks becomes the copy of a
-     * deleted topic.
+     * deleted topic. A held topic that the other cluster has copied stays in the link whatever the patterns say, as a running copy does.
      *
      * @param mayTruncate whether the operator has asked for a rewind
      */
@@ -74,11 +74,9 @@ sealed interface TopicStep {
         long surplus = IntStream.range(0, local.ends().size())
                 .mapToLong(index -> Math.max(0, local.ends().get(index) - local.sharedEnd(source, index)))
                 .sum();
-        TopicStep step = rewind(local, source, surplus, mayTruncate && local.isSelected());
+        TopicStep step = rewind(local, source, surplus, mayTruncate);
         if (local.mark().isReadOnly()) {
-            return local.isSelected() || (step instanceof Copy && ofPrimary.isPresent())
-                    ? step
-                    : new Remark(CopyMark.Role.WRITABLE);
+            return local.isSelected() || local.sharesHistory(source) ? step : new Remark(CopyMark.Role.WRITABLE);
         }
         if (local.sharesHistory(source) || (surplus == 0 && step instanceof Copy)) {
             return new Remark(CopyMark.Role.HELD);

@@ -83,8 +83,22 @@ class TopicStepTest {
     }
 
     @Test
-    void releasesAnExcludedTopicInsteadOfTruncatingIt() {
+    void topicThatWasCopiedStaysInTheLinkAlthoughThePatternsLeaveItOut() {
+        assertThat(TopicStep.of(local(HELD, 5, false, 0, false), PROMOTED, false))
+                .isEqualTo(copyFrom(5, false));
+        assertThat(TopicStep.of(local(HELD, 9, false, 0, false), PROMOTED, false)
+                        .toString())
+                .contains("--rewind");
         assertThat(TopicStep.of(local(HELD, 9, false, 0, false), PROMOTED, true))
-                .isEqualTo(new TopicStep.Remark(CopyMark.Role.WRITABLE));
+                .isEqualTo(copyFrom(5, false));
+    }
+
+    @Test
+    void releasesAnExcludedTopicThatWasNeverCopied() {
+        var release = new TopicStep.Remark(CopyMark.Role.WRITABLE);
+        assertThat(TopicStep.of(local(HELD, 9, false, 0, false), Optional.empty(), true))
+                .isEqualTo(release);
+        assertThat(TopicStep.of(local(HELD, 0, false, 0, false), UNRELATED, true))
+                .isEqualTo(release);
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.compat.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.compat.FreePort;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -48,30 +49,52 @@ class StandbyRewindIT {
     }
 
     @Test
-    void createNamesWhatHappensToExcludedAndPurgedTopics() {
+    void topicsThatWereCopiedStayInTheLinkAfterAFailover() {
         try (var east = Region.single("excluded-east");
                 var west = Region.single("excluded-west")) {
             List.of("ahead", "equal", "purged").forEach(topic -> east.write(topic, List.of("shared")));
             west.follow(east);
             west.awaitCut();
+            assertThat(west.follow(east, "--topic", "purged").out()).contains("in the link before: ahead, equal.");
             west.kill();
             east.write("ahead", List.of("lost"));
             east.millrace("topic", "purge", "purged").assertSucceeded();
             east.kill();
             west.startAgain();
             west.millrace("standby", "promote", "--force").assertSucceeded();
+            west.write("ahead", List.of("later"));
             east.startAgain();
             east.awaitStatus("was promoted by force");
 
-            assertThat(east.follow(west, "--rewind", "--exclude", "ahead,equal").out())
-                    .contains("in the link before: equal.", "lack records:\n  purged: ");
-            east.write("ahead", List.of("own"));
+            assertThat(east.createLink(west).assertFailed().out())
+                    .contains("It copies purged,", "not copied:\n  ahead: ");
+            var rewound = east.follow(west, "--rewind");
+            assertThat(rewound.err()).contains("only this cluster has in ahead: 1");
+            assertThat(rewound.out()).contains("in the link before: ahead, equal.", "lack records:\n  purged: ");
+            east.awaitCut();
+            assertThat(east.read("ahead")).containsExactly("shared", "later");
+        }
+    }
 
-            var returned = east.follow(west, "--rewind", "--exclude=");
-            assertThat(returned.err())
-                    .contains("only this cluster has in ahead: 2")
-                    .doesNotContain("cannot be copied");
-            assertThat(returned.out()).doesNotContain("in the link before");
+    /** The former primary can learn of the promotion by itself, and then has the link from before the switch. */
+    @Test
+    void formerPrimaryTakesTheLatestPatternsOfThePair() {
+        try (var east = Region.single("patterns-east");
+                var west = Region.single("patterns-west")) {
+            west.write("orders", List.of("shared"));
+            east.follow(west, "--topic", "orders");
+            east.awaitCut();
+            east.millrace("standby", "promote").assertSucceeded();
+            west.follow(east, "--topic=", "--exclude", "local");
+            west.awaitCut();
+            east.kill();
+            west.millrace("standby", "promote", "--force").assertSucceeded();
+            // West does not know the new address, so it cannot tell east.
+            east.cluster().broker(0).listenOn("PLAINTEXT://127.0.0.1:" + FreePort.next());
+            east.startAgain();
+            east.awaitStatus("was promoted by force");
+
+            assertThat(east.follow(west).out()).contains("It copies all topics but local");
         }
     }
 

@@ -99,8 +99,9 @@ class StandbyNamesIT {
                     .contains("orders is read-only in the target")
                     .doesNotContain("delete it");
 
-            assertThat(standby.follow(primary, "--exclude", "other").err())
-                    .contains("the link does not leave them out: local.events, local.saved.");
+            var widened = standby.createLink(primary, "--exclude", "other").assertFailed();
+            assertThat(widened.err()).contains("the link does not leave them out: local.events.");
+            assertThat(widened.out()).contains("not copied:\n  local.saved: ");
             assertThat(standby.millrace("topic", "list").assertSucceeded().out())
                     .contains("local.events")
                     .doesNotContain("later", "dlq.trial");

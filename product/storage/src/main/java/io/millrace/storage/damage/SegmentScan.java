@@ -75,7 +75,7 @@ final class SegmentScan implements AutoCloseable {
         long before = offset;
         for (int i = 0; i < INDEX_ENTRIES_MAX && before > bounds.baseOffset(); i++) {
             Segment.IndexedBatch entry = segment.indexedBatchBefore(before);
-            if (entry == null || entry.position() < 0) {
+            if (entry == null) {
                 return null;
             }
             BatchCursor batch = new BatchCursor(file, entry.position(), limit, 0);

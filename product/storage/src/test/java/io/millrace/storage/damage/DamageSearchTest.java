@@ -281,6 +281,23 @@ class DamageSearchTest {
         assertThat(store.checks().damage()).isEmpty();
     }
 
+    @Test
+    void startsAtAnEarlierEntryOfTheIndexIfOneHasANegativePosition() throws Exception {
+        Path index = SimStore.file(store.fill(0, 20), 8, SegmentName.OFFSET_INDEX);
+        sim.restart();
+        int entries = CheckedFile.readAll(sim.disk(), index).remaining() / Long.BYTES;
+        for (int entry = entries / 2; entry < entries; entry++) {
+            sim.disk().flipBit(index, entry * Long.BYTES + Integer.BYTES, 7);
+        }
+        PartitionLog log = sim.log(0, CONFIG);
+        store.flip(log, 8, 100, 0);
+        store.flip(log, 15, 100, 0);
+
+        assertThat(offsets(store.checks().check(log.partition(), 15, 15).join()))
+                .containsExactly("15-15");
+        assertThat(offsets(log.damage())).as("the first batch was not read").containsExactly("15-15");
+    }
+
     /** The transaction starts in the first segment. Its marker is in a finished segment, or in the active one. */
     @ParameterizedTest
     @ValueSource(ints = {10, 0})

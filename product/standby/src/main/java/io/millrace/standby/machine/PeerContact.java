@@ -31,6 +31,21 @@ final class PeerContact {
         });
     }
 
+    /**
+     * Makes the topics read-only whose copies the other cluster has promoted. A former primary that has found the new epoch by itself
+     * may have missed some, because its patterns are from the last switch.
+     */
+    static Step holdPromotedTopics(Situation at, Supplier<Step> then) {
+        return describe(at, true, peer -> {
+            List<String> ids = topicIds(peer.topics().entrySet().stream()
+                    .flatMap(theirs -> at.image().topic(theirs.getKey()).stream()
+                            .map(own -> own.id().toString())
+                            .filter(theirs.getValue().promotedFrom()::equals)));
+            return at.submit(
+                    PairRules.holdTopics(at.image(), at.link, ids).stream().toList(), then);
+        });
+    }
+
     private static String otherCluster(Situation at, Primary peer) {
         return at.link.primaryAddress() + " is now the cluster " + peer.clusterId() + ", not the primary "
                 + at.link.primaryId()

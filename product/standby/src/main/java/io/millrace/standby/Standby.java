@@ -3,7 +3,6 @@ package io.millrace.standby;
 import io.millrace.api.standby.StandbyStatus;
 import io.millrace.broker.access.CopyGuard;
 import io.millrace.broker.api.ChangeSubmitter;
-import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.operation.Operation;
 import io.millrace.coordinator.share.ShareStateStore;
 import io.millrace.metadata.ClusterImage;
@@ -20,6 +19,7 @@ import io.millrace.standby.director.Director;
 import io.millrace.standby.machine.StandbyStateMachine;
 import io.millrace.standby.machine.StatusReport;
 import io.millrace.standby.operation.AnnounceRoleOperation;
+import io.millrace.standby.operation.CatchUpOperation;
 import io.millrace.standby.operation.CheckOwnLoginOperation;
 import io.millrace.standby.operation.CheckWayBackOperation;
 import io.millrace.standby.operation.CountCopyOperation;
@@ -73,13 +73,8 @@ public final class Standby implements AutoCloseable {
                 new CheckOwnLoginOperation(metadata),
                 new PurgeCopyOperation(metadata, replicas),
                 new ReadFinishedJobsOperation(metadata, queues),
-                new DescribeStandbyOperation(StandbyStatus.TYPE, this::localStatus),
-                new DescribeStandbyOperation(StandbyStatus.LATEST, this::latestStatus));
-    }
-
-    private StandbyStatus latestStatus() {
-        var _ = CommandResults.latestImage(metadata).join();
-        return localStatus();
+                new CatchUpOperation(metadata),
+                new DescribeStandbyOperation(this::localStatus));
     }
 
     /** Adds what a standby and its primary do with the changes of clients. */

@@ -36,10 +36,6 @@ public record StandbyStatus(
     public static final OperationType<OperationType.Empty, StandbyStatus> TYPE =
             OperationType.json("DescribeStandby", OperationType.Empty.class, StandbyStatus.class);
 
-    /** The same, but each broker first applies all changes of the metadata, so that none still reports on an earlier link. */
-    public static final OperationType<OperationType.Empty, StandbyStatus> LATEST =
-            OperationType.json("DescribeLatestStandby", OperationType.Empty.class, StandbyStatus.class);
-
     public static final long UNKNOWN = -1;
 
     /** The cluster is no standby. */

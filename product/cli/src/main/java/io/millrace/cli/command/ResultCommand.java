@@ -24,13 +24,16 @@ public abstract class ResultCommand extends CliCommand {
     /**
      * Returns whether to make a change that cannot be undone. In a dry run, it prints the change as the result and returns false.
      *
+     * @param fields further ones for the JSON of a dry run: name, value, name, value...
      * @throws CliException if the user is asked and does not agree
      */
-    protected final boolean isConfirmed(Confirmation confirmation, Supplier<String> change) {
+    protected final boolean isConfirmed(Confirmation confirmation, Supplier<String> change, Object... fields) {
         confirmation.ask(change);
         if (confirmation.isDryRun()) {
             String text = change.get().stripTrailing();
-            printResult(text + "\nNothing was changed.", "dryRun", true, "change", text);
+            Map<String, @Nullable Object> object = JsonText.object("dryRun", true, "change", text);
+            object.putAll(JsonText.object(fields));
+            printTextOrJson(text + "\nNothing was changed.\n", object);
         }
         return !confirmation.isDryRun();
     }

@@ -56,15 +56,7 @@ record RewindPreview(Primary own, Primary primary, StandbyStatus status) {
         Map<TopicPartition, Long> shared = new HashMap<>();
         own.topics().forEach((name, topic) -> {
             Optional<Source> theirs = Optional.ofNullable(primary.topics().get(name));
-            Optional<StandbyStatus.Topic> row = Optional.ofNullable(rows.get(name));
-            boolean sharesHistory = theirs.filter(
-                            source -> source.promotedFrom().equals(topic.id())
-                                    || topic.promotedFrom().equals(source.id()))
-                    .isPresent();
-            boolean isRewound = isHeld(row)
-                    ? selection.test(name) || sharesHistory
-                    : row.isEmpty() && selection.test(name) && sharesHistory;
-            if (isRewound) {
+            if (isRewound(Optional.ofNullable(rows.get(name)), selection.test(name), sharesHistory(topic, theirs))) {
                 for (int index = 0; index < topic.partitions(); index++) {
                     shared.put(
                             new TopicPartition(name, index),
@@ -73,6 +65,16 @@ record RewindPreview(Primary own, Primary primary, StandbyStatus status) {
             }
         });
         return shared;
+    }
+
+    private boolean isRewound(Optional<StandbyStatus.Topic> row, boolean isSelected, boolean sharesHistory) {
+        return isHeld(row) ? isSelected || sharesHistory : row.isEmpty() && isSelected && sharesHistory;
+    }
+
+    private static boolean sharesHistory(Source topic, Optional<Source> theirs) {
+        return theirs.filter(source -> source.promotedFrom().equals(topic.id())
+                        || topic.promotedFrom().equals(source.id()))
+                .isPresent();
     }
 
     /**

@@ -16,6 +16,8 @@ import org.apache.kafka.common.TopicPartition;
  * @param hasTopics whether this cluster has topics that a rewind can truncate
  */
 record RewindReport(boolean rewinds, Map<String, Long> surplus, boolean hasTopics) {
+    static final RewindReport NONE = new RewindReport(false, Map.of(), false);
+
     /** @throws CliException if the link rewinds, and a topic has more partitions here than in the primary */
     static RewindReport of(RewindPreview preview, StandbyLink link, Predicate<String> selection, OffsetReader offsets) {
         Map<TopicPartition, Long> shared = preview.sharedEnds(selection);
@@ -47,10 +49,13 @@ record RewindReport(boolean rewinds, Map<String, Long> surplus, boolean hasTopic
         if (rewinds && hasTopics) {
             surplus.forEach(
                     (topic, offsets) -> err.println("Offsets that only this cluster has in " + topic + ": " + offsets));
+            if (!surplus.isEmpty()) {
+                err.println(
+                        "An offset is a record or the marker of a transaction. If a transaction has committed only here, its earlier records are put aside with its marker.");
+            }
             err.println(
-                    "An offset is a record or the marker of a transaction. If a transaction has committed only here, its earlier records are put aside with its marker."
-                            + " A topic that only this cluster compacts is put aside as a whole, and copied again."
-                            + " The brokers keep the records as unknown logs, one for each partition. That of a compacted topic also has the records that both clusters have. 'millrace topic unknown' names them, and 'millrace topic adopt ID --as NAME' makes a topic of each."
+                    "A topic that only this cluster compacts is put aside as a whole, and copied again."
+                            + " The brokers keep the records that they put aside as unknown logs, one for each partition. That of a compacted topic also has the records that both clusters have. 'millrace topic unknown' names them, and 'millrace topic adopt ID --as NAME' makes a topic of each."
                             + " Records in tiered storage cannot be put aside: such a topic keeps them and stops, and 'millrace standby status' names it.");
             err.flush();
         }

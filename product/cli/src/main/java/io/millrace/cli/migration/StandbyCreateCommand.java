@@ -1,6 +1,7 @@
 package io.millrace.cli.migration;
 
 import io.millrace.api.standby.AnnounceRoleCall;
+import io.millrace.api.standby.CatchUpCall;
 import io.millrace.api.standby.CreateStandbyCall;
 import io.millrace.api.standby.CreateStandbyCall.Setting;
 import io.millrace.api.standby.CreateStandbyCall.Settings;
@@ -131,21 +132,14 @@ final class StandbyCreateCommand extends StandbySubcommand {
             OwnNames.uncopiedGroups(primary, link).ifPresent(this::warn);
             Optional<SchemaMirror> schemas = checkSchemas(admin, primary, own);
             Predicate<String> selection = selection(before, link, omitted);
-            var report = RewindReport.of(preview, link, selection, new OffsetReader(admin));
+            RewindReport report = rewinds || confirmation.isDryRun()
+                    ? RewindReport.of(preview, link, selection, new OffsetReader(admin))
+                    : RewindReport.NONE;
             report.show(err());
-            if (confirmation.isDryRun()) {
-                report.missingRewind().ifPresent(this::warn);
-                printResult(
-                        change() + "\nNothing was changed.",
-                        "dryRun",
-                        true,
-                        "change",
-                        change(),
-                        "offsetsAhead",
-                        report.surplus());
+            report.missingRewind().ifPresent(this::warn);
+            if (!isConfirmed(confirmation, this::change, "offsetsAhead", report.surplus())) {
                 return report.missingRewind().isPresent() ? ExitCode.FAILED : ExitCode.DONE;
             }
-            confirmation.ask(this::change);
             schemas.ifPresent(SchemaMirror::separateIds);
             Settings settings =
                     admin.call(CreateStandbyCall.TYPE, new CreateStandbyCall.Request(link, List.of(), omitted));
@@ -166,7 +160,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
 
     /** Only the brokers can tell whether a topic that this cluster has already becomes a copy, because they first end its transactions. */
     private StandbyStatus awaitComparison(ClusterAdmin admin) {
-        var _ = admin.find(StandbyStatus.LATEST, new OperationType.Empty());
+        var _ = admin.find(CatchUpCall.TYPE, new OperationType.Empty());
         return new StandbyWatch(() -> status(admin), this::printStatus).awaitComparison(followLimit());
     }
 

@@ -20,8 +20,12 @@ import org.apache.kafka.common.resource.ResourceType;
  *
  * @param local returns this broker's part
  */
-public record DescribeStandbyOperation(OperationType<Empty, StandbyStatus> type, Supplier<StandbyStatus> local)
-        implements Operation<Empty, StandbyStatus> {
+public record DescribeStandbyOperation(Supplier<StandbyStatus> local) implements Operation<Empty, StandbyStatus> {
+    @Override
+    public OperationType<Empty, StandbyStatus> type() {
+        return StandbyStatus.TYPE;
+    }
+
     @Override
     public Permission permission() {
         return Permission.onCluster(AclOperation.DESCRIBE);

@@ -12,7 +12,8 @@ public final class CreateStandbyCall {
             OperationType.json("CreateStandby", Request.class, Settings.class);
 
     /**
-     * @param heldTopicIds topics that take no more records from now on, because their copies are about to be promoted
+     * @param heldTopicIds topics that take no more records from now on, because their copies are promoted, or are about to be. An operator's request
+     *     holds no other topic, so the command can show beforehand what a rewind puts aside
      * @param omitted what stays as it is if there is a link already. So do its own groups, if the request has none
      * @param switchEpoch that of a planned switch, which holds only while the primary has this epoch. Empty in an operator's request, and below
      *     feature level 12

@@ -4,11 +4,13 @@ import io.millrace.metadata.StoredScramCredential;
 import io.millrace.metadata.standby.CopyProgress;
 import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.RoleEpoch;
+import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.protocol.operation.OperationType;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.ScramMechanism;
 
 /** Tells a standby what Kafka's protocol does not: promotions, leader epochs, and the hashes of passwords. */
@@ -57,6 +59,43 @@ public final class DescribePrimaryCall {
         public boolean isStandby() {
             return standing.map(present -> present.kind() == PairRole.Kind.STANDBY)
                     .orElse(!standbyOf.isEmpty());
+        }
+
+        /** Whether a topic of this cluster was promoted from the other one's topic of the same name, or that one from it. */
+        public boolean sharesHistory(String name, Primary other) {
+            Source own = topics.get(name);
+            Source theirs = other.topics.get(name);
+            return own != null
+                    && theirs != null
+                    && (theirs.promotedFrom().equals(own.id())
+                            || own.promotedFrom().equals(theirs.id()));
+        }
+
+        /**
+         * Returns the ids of the topics that a former primary has to make read-only when it becomes the standby of the promoted cluster. If it
+         * does not know of the promotion yet, those include the topics that the promoted cluster would have made read-only.
+         *
+         * @param selection that of the new link
+         */
+        public List<String> topicIdsToHold(Primary promoted, Predicate<String> selection) {
+            Optional<Predicate<String>> former = promoted.standing
+                    .flatMap(Standing::formerSelection)
+                    .map(patterns -> StandbyLink.selection(patterns.included(), patterns.excluded()));
+            Predicate<String> isMissed = former.filter(_ -> is(PairRole.Kind.PRIMARY))
+                    .map(selection::and)
+                    .orElse(_ -> false);
+            boolean isFormerPrimary = is(PairRole.Kind.DEPOSED) || (is(PairRole.Kind.PRIMARY) && former.isPresent());
+            return topics.entrySet().stream()
+                    .filter(topic -> isFormerPrimary
+                            && (sharesHistory(topic.getKey(), promoted) || isMissed.test(topic.getKey())))
+                    .map(topic -> topic.getValue().id())
+                    .sorted()
+                    .toList();
+        }
+
+        /** Returns false below feature level 12, which stores no role. */
+        public boolean is(PairRole.Kind kind) {
+            return standing.filter(present -> present.kind() == kind).isPresent();
         }
 
         /**

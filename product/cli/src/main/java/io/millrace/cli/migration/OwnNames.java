@@ -1,7 +1,6 @@
 package io.millrace.cli.migration;
 
 import io.millrace.api.restore.TakeCutCall;
-import io.millrace.api.standby.CreateStandbyCall;
 import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.api.standby.DescribePrimaryCall.Primary;
 import io.millrace.api.standby.StandbyStatus;
@@ -81,19 +80,29 @@ record OwnNames(ClusterAdmin standby, Primary own, StandbyStatus before, Standby
                                 + names + '.');
     }
 
-    /** Returns a sentence if a standby has topics that the primary lacks, and that the link does not leave out. */
-    static Optional<String> writableTopics(
-            Primary own, Primary primary, StandbyStatus before, CreateStandbyCall.Settings settings) {
-        Set<String> copies =
-                before.topics().stream().map(StandbyStatus.Topic::name).collect(Collectors.toSet());
-        return names(own.topics().keySet().stream()
-                        .filter(_ -> before.state().equals(StandbyStatus.FOLLOWING))
-                        .filter(StandbyLink.selection(settings.included(), settings.excluded()))
-                        .filter(name ->
-                                !copies.contains(name) && !primary.topics().containsKey(name)))
+    /** A failover would make such a topic read-only in the former primary, and the rewind would put its records aside. */
+    void requireNoFormerCopiesLeftOut(RewindPreview preview) {
+        names(preview.formerCopiesLeftOut())
+                .filter(_ -> own.standing().isPresent())
+                .ifPresent(names -> {
+                    throw CliException.failed(
+                            "These topics cannot stay outside the link, because one cluster has copied them from the other before: "
+                                    + names
+                                    + ". Include them in the patterns, or delete each in the cluster that does not need it. To keep the records of a deleted one, run 'millrace topic undelete TOPIC --as NAME'.");
+                });
+    }
+
+    /** Returns sentences about the topics that take records in the standby, although the operator may not expect that. */
+    static List<String> writableTopics(RewindPreview preview) {
+        Optional<String> inPatterns = names(preview.ownTopicsInPatterns())
                 .map(
                         names -> "These topics belong to this cluster, but the link does not leave them out: " + names
                                 + ". If the primary gets a topic of such a name, it cannot be copied. Name them in --exclude, together with its earlier patterns.");
+        Optional<String> released = names(preview.released())
+                .map(names ->
+                        "These topics take records in this cluster again, because the patterns leave them out and the primary has no copy of them: "
+                                + names + '.');
+        return Stream.concat(inPatterns.stream(), released.stream()).toList();
     }
 
     private static Stream<String> groups(Admin admin) {

@@ -3,28 +3,46 @@ package io.millrace.cli.migration;
 import com.google.common.collect.Maps;
 import io.millrace.api.standby.DescribePrimaryCall.Primary;
 import io.millrace.api.standby.DescribePrimaryCall.Source;
-import io.millrace.api.standby.DescribePrimaryCall.Standing;
 import io.millrace.api.standby.StandbyStatus;
 import io.millrace.client.OffsetReader;
 import io.millrace.metadata.standby.PairRole;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * Counts the offsets that a rewind would put aside.
- *
- * @param own this cluster, with its role towards the primary
- * @param primary with its role towards this cluster
- * @param status of this cluster
- */
-record RewindPreview(Primary own, Primary primary, StandbyStatus status) {
+/** Tells what a new link does to the topics that this cluster has, and counts the offsets that a rewind would put aside. */
+final class RewindPreview {
+    private final Primary own;
+    private final Primary primary;
+    private final Predicate<String> selection;
+
+    /** Those of the topics in the present link. */
+    private final Map<String, StandbyStatus.Topic> rows;
+
+    private final Set<String> idsToHold;
+
+    /**
+     * @param own this cluster, with its role towards the primary
+     * @param primary with its role towards this cluster
+     * @param status of this cluster
+     * @param selection that of the new link
+     */
+    RewindPreview(Primary own, Primary primary, StandbyStatus status, Predicate<String> selection) {
+        this.own = own;
+        this.primary = primary;
+        this.selection = selection;
+        this.rows = Maps.uniqueIndex(status.topics(), StandbyStatus.Topic::name);
+        this.idsToHold = Set.copyOf(own.topicIdsToHold(primary, selection));
+    }
+
     /** Returns the numbers of offsets after the {@link #sharedEnds} by topic, without the topics that lose nothing. */
     static SortedMap<String, Long> surplus(Map<TopicPartition, Long> shared, OffsetReader offsets) {
         Map<TopicPartition, Long> starts = offsets.list(shared.keySet(), OffsetSpec.earliest());
@@ -50,47 +68,61 @@ record RewindPreview(Primary own, Primary primary, StandbyStatus status) {
         return topics;
     }
 
+    /** Returns the ids of the topics that the command has to make read-only. */
+    List<String> idsToHold() {
+        return List.copyOf(idsToHold);
+    }
+
     /** Returns the offset up to which both clusters have the same records, for each partition that the rewind can truncate. */
-    Map<TopicPartition, Long> sharedEnds(Predicate<String> selection) {
-        Map<String, StandbyStatus.Topic> rows = Maps.uniqueIndex(status.topics(), StandbyStatus.Topic::name);
+    Map<TopicPartition, Long> sharedEnds() {
         Map<TopicPartition, Long> shared = new HashMap<>();
-        own.topics().forEach((name, topic) -> {
-            Optional<Source> theirs = Optional.ofNullable(primary.topics().get(name));
-            if (isRewound(Optional.ofNullable(rows.get(name)), selection.test(name), sharesHistory(topic, theirs))) {
-                for (int index = 0; index < topic.partitions(); index++) {
-                    shared.put(
-                            new TopicPartition(name, index),
-                            theirs.isEmpty() ? 0 : sharedEnd(topic, theirs.get(), index));
-                }
+        Maps.filterKeys(own.topics(), this::isRewound).forEach((name, topic) -> {
+            Source theirs = primary.topics().get(name);
+            for (int index = 0; index < topic.partitions(); index++) {
+                shared.put(new TopicPartition(name, index), theirs == null ? 0 : sharedEnd(topic, theirs, index));
             }
         });
         return shared;
     }
 
-    private boolean isRewound(Optional<StandbyStatus.Topic> row, boolean isSelected, boolean sharesHistory) {
-        return isHeld(row) ? isSelected || sharesHistory : row.isEmpty() && isSelected && sharesHistory;
+    /** Returns the read-only topics that take records again. */
+    Stream<String> released() {
+        return names().filter(name -> isHeld(name) && !isRewound(name));
     }
 
-    private static boolean sharesHistory(Source topic, Optional<Source> theirs) {
-        return theirs.filter(source -> source.promotedFrom().equals(topic.id())
-                        || topic.promotedFrom().equals(source.id()))
-                .isPresent();
+    /** Returns the topics that both clusters write to and that the link leaves out, although one is an earlier copy of the other. */
+    Stream<String> formerCopiesLeftOut() {
+        return names().filter(name -> isWritable(name) && !selection.test(name) && own.sharesHistory(name, primary));
     }
 
-    /**
-     * Whether a topic waits for a rewind. All topics of a former primary do, also those that it has created since the promotion.
-     *
-     * @param row empty if the topic is not in the present link
-     */
-    private boolean isHeld(Optional<StandbyStatus.Topic> row) {
-        boolean isDeposed = own.standing()
-                .filter(standing -> standing.kind() == PairRole.Kind.DEPOSED)
-                .isPresent();
-        if (!own.standbyOf().isEmpty() && !isDeposed) {
-            return row.filter(RewindPreview::awaitsRewind).isPresent();
-        }
-        return isDeposed
-                || primary.standing().flatMap(Standing::formerSelection).isPresent();
+    /** Returns the topics that stay writable because the primary lacks them, although the link does not leave them out. */
+    Stream<String> ownTopicsInPatterns() {
+        return names().filter(name ->
+                isWritable(name) && selection.test(name) && !primary.topics().containsKey(name));
+    }
+
+    private Stream<String> names() {
+        return own.topics().keySet().stream();
+    }
+
+    private boolean isRewound(String name) {
+        boolean sharesHistory = own.sharesHistory(name, primary);
+        return isHeld(name)
+                ? selection.test(name) || sharesHistory
+                : isWritable(name) && selection.test(name) && sharesHistory;
+    }
+
+    private boolean isWritable(String name) {
+        return !rows.containsKey(name) && !isHeld(name);
+    }
+
+    /** Whether a topic is read-only after the command, and is no copy yet. */
+    private boolean isHeld(String name) {
+        StandbyStatus.Topic row = rows.get(name);
+        return row == null
+                ? idsToHold.contains(
+                        Objects.requireNonNull(own.topics().get(name)).id())
+                : own.is(PairRole.Kind.DEPOSED) || awaitsRewind(row);
     }
 
     /** A topic is still read-only if the link has only just begun, and has not compared it yet. */

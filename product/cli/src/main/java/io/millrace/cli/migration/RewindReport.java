@@ -6,7 +6,6 @@ import io.millrace.metadata.standby.StandbyLink;
 import java.io.PrintWriter;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -19,8 +18,8 @@ record RewindReport(boolean rewinds, Map<String, Long> surplus, boolean hasTopic
     static final RewindReport NONE = new RewindReport(false, Map.of(), false);
 
     /** @throws CliException if the link rewinds, and a topic has more partitions here than in the primary */
-    static RewindReport of(RewindPreview preview, StandbyLink link, Predicate<String> selection, OffsetReader offsets) {
-        Map<TopicPartition, Long> shared = preview.sharedEnds(selection);
+    static RewindReport of(RewindPreview preview, StandbyLink link, OffsetReader offsets) {
+        Map<TopicPartition, Long> shared = preview.sharedEnds();
         if (link.rewinds()) {
             requirePartitions(preview.topicsWithMorePartitions(shared.keySet()), link.primaryAddress());
         }

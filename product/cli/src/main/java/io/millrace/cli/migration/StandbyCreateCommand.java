@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -93,6 +94,8 @@ final class StandbyCreateCommand extends StandbySubcommand {
     @Mixin
     Confirmation confirmation = new Confirmation();
 
+    private record Clusters(Primary own, Primary primary) {}
+
     @Override
     int run(ClusterAdmin admin, Map<String, Object> properties) {
         long keepMs = keepMs();
@@ -103,9 +106,9 @@ final class StandbyCreateCommand extends StandbySubcommand {
                 SourceClient.properties(from, fromConfig, "millrace-standby", client.timeoutMs());
         try (var primary = new ClusterAdmin(ofPrimary)) {
             Collection<Node> brokers = SourceClient.brokers(primary, from);
-            RewindPreview preview = compare(admin, primary);
-            Primary own = preview.own();
-            Primary described = preview.primary();
+            Clusters clusters = compare(admin, primary);
+            Primary own = clusters.own();
+            Primary described = clusters.primary();
             if (!own.isStandby()) {
                 takeFormerSelection(described, omitted);
             }
@@ -127,13 +130,14 @@ final class StandbyCreateCommand extends StandbySubcommand {
                     keepMs,
                     rewinds,
                     StandbyLink.Phase.FOLLOWING);
-            StandbyStatus before = preview.status();
-            new OwnNames(admin, own, before, link).requireGroupsKept(primary);
+            StandbyStatus before = status(admin);
+            Predicate<String> selection = selection(before, link, omitted);
+            var preview = new RewindPreview(own, described, before, selection);
+            requireOwnNamesKept(new OwnNames(admin, own, before, link), primary, preview);
             OwnNames.uncopiedGroups(primary, link).ifPresent(this::warn);
             Optional<SchemaMirror> schemas = checkSchemas(admin, primary, own);
-            Predicate<String> selection = selection(before, link, omitted);
             RewindReport report = rewinds || confirmation.isDryRun()
-                    ? RewindReport.of(preview, link, selection, new OffsetReader(admin))
+                    ? RewindReport.of(preview, link, new OffsetReader(admin))
                     : RewindReport.NONE;
             report.show(err());
             report.missingRewind().ifPresent(this::warn);
@@ -141,16 +145,21 @@ final class StandbyCreateCommand extends StandbySubcommand {
                 return report.missingRewind().isPresent() ? ExitCode.FAILED : ExitCode.DONE;
             }
             schemas.ifPresent(SchemaMirror::separateIds);
-            Settings settings =
-                    admin.call(CreateStandbyCall.TYPE, new CreateStandbyCall.Request(link, List.of(), omitted));
+            Settings settings = admin.call(
+                    CreateStandbyCall.TYPE, new CreateStandbyCall.Request(link, preview.idsToHold(), omitted));
             tellAddresses(primary, described, link.reversed(own.clusterId(), wayBack));
-            OwnNames.writableTopics(own, described, before, settings).ifPresent(this::warn);
             PairedClients.introduce(admin, own.clusterId(), primary, link).forEach(this::warn);
             PairedClients.passwords(link, settings.included().isEmpty(), described.users())
                     .forEach(this::warn);
             StandbyStatus compared = own.topics().isEmpty() ? StandbyStatus.NO_STANDBY : awaitComparison(admin);
             return finish(link, describe(settings), new CopyReport(compared, selection));
         }
+    }
+
+    private void requireOwnNamesKept(OwnNames names, ClusterAdmin primary, RewindPreview preview) {
+        names.requireGroupsKept(primary);
+        names.requireNoFormerCopiesLeftOut(preview);
+        OwnNames.writableTopics(preview).forEach(this::warn);
     }
 
     private String change() {
@@ -180,7 +189,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
     }
 
     /** Describes each cluster as the other one sees it, and refuses a primary that this cluster must not follow. */
-    private RewindPreview compare(ClusterAdmin admin, ClusterAdmin primary) {
+    private Clusters compare(ClusterAdmin admin, ClusterAdmin primary) {
         String primaryId = AdminResponses.await(primary.describeCluster().clusterId());
         Primary own = admin.call(DescribePrimaryCall.TYPE, new DescribePrimaryCall.Request(true, primaryId, true));
         Primary other = primary.find(
@@ -195,7 +204,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
         own.refusalToFollow(other).ifPresent(reason -> {
             throw CliException.failed("This cluster cannot follow " + from + ". " + reason);
         });
-        return new RewindPreview(own, other, status(admin));
+        return new Clusters(own, other);
     }
 
     /** Refuses a primary that has other schemas under this cluster's ids. Returns empty if a running link compares them already. */
@@ -275,22 +284,27 @@ final class StandbyCreateCommand extends StandbySubcommand {
                                     ? " is the standby of this cluster. To exchange the roles, run 'millrace standby promote' there."
                                     : " is the former primary of this cluster. To make it the standby, run 'millrace standby create --from HOST:PORT --rewind' there, with the address of this cluster."));
         }
-        if (own.standbyOf().isEmpty() && isPromotedFrom(own, other) && !isPromotedFrom(other, own)) {
-            throw CliException.failed("This cluster was promoted in the place of " + from
-                    + ". If clients use this cluster, run this command there, which makes that one the standby."
-                    + " If they have returned to that one, delete the topics here, and run the command again.");
+        if (own.standbyOf().isEmpty() && promotedFrom(other, own).findAny().isEmpty()) {
+            OwnNames.names(promotedFrom(own, other)).ifPresent(names -> {
+                throw CliException.failed("This cluster was promoted in the place of " + from
+                        + ". If clients use that one, as after a test with --detach, delete these topics here and run the command again: "
+                        + names
+                        + ". If clients use this cluster, run this command there, which makes that one the standby.");
+            });
         }
     }
 
-    /** After promotions in both directions, the later one has the higher leader epochs. */
-    private boolean isPromotedFrom(Primary promoted, Primary former) {
-        return promoted.topics().entrySet().stream().anyMatch(each -> {
-            Source before = former.topics().get(each.getKey());
-            return before != null
-                    && topics.selection().includes(each.getKey())
-                    && each.getValue().promotedFrom().equals(before.id())
-                    && each.getValue().leaderEpoch() > before.leaderEpoch();
-        });
+    /** Returns the names of the promoted topics. After promotions in both directions, the later one has the higher leader epochs. */
+    private Stream<String> promotedFrom(Primary promoted, Primary former) {
+        return promoted.topics().entrySet().stream()
+                .filter(each -> {
+                    Source before = former.topics().get(each.getKey());
+                    return before != null
+                            && topics.selection().includes(each.getKey())
+                            && each.getValue().promotedFrom().equals(before.id())
+                            && each.getValue().leaderEpoch() > before.leaderEpoch();
+                })
+                .map(Map.Entry::getKey);
     }
 
     private long keepMs() {

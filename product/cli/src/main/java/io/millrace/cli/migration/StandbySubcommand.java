@@ -53,7 +53,7 @@ abstract class StandbySubcommand extends ResultCommand {
         String state = switch (peer.state()) {
             case StandbyStatus.Peer.FOLLOWS -> "follows it";
             case StandbyStatus.Peer.READ_ONLY ->
-                "is read-only, and waits for 'millrace standby create --from HOST:PORT'";
+                "is read-only, and waits for 'millrace standby create --from HOST:PORT --rewind'";
             case StandbyStatus.Peer.STOPPED -> "has stopped copying";
             case StandbyStatus.Peer.PRIMARY -> "takes records too";
             default -> "does not follow yet";

@@ -21,18 +21,57 @@ class RewindPreviewTest {
             Map.of("orders", new Source("e", 1, 0, "", List.of()), "new", new Source("n", 1, 0, "", List.of()));
     private static final Map<String, Source> OF_PROMOTED =
             Map.of("orders", new Source("w", 1, 100_000, "e", List.of(5L)));
+    private static final TopicPartition NEW = new TopicPartition("new", 0);
+    private static final Predicate<String> ALL = _ -> true;
+    private static final Predicate<String> NONE = _ -> false;
 
     @Test
-    void formerPrimaryAlsoLosesTheTopicsThatOnlyItHas() {
-        var preview = preview(Kind.DEPOSED, OF_FORMER, OF_PROMOTED, List.of());
+    void formerPrimaryAlsoLosesTheReadOnlyTopicsThatOnlyItHas() {
+        var rows = List.of(held("orders"), held("new"));
 
-        assertThat(preview.sharedEnds(_ -> true)).isEqualTo(Map.of(ORDERS, 5L, new TopicPartition("new", 0), 0L));
-        assertThat(preview.sharedEnds(_ -> false)).containsOnlyKeys(ORDERS);
+        assertThat(preview(Kind.DEPOSED, OF_FORMER, OF_PROMOTED, rows, ALL).sharedEnds())
+                .isEqualTo(Map.of(ORDERS, 5L, NEW, 0L));
+        var narrowed = preview(Kind.DEPOSED, OF_FORMER, OF_PROMOTED, rows, NONE);
+        assertThat(narrowed.sharedEnds()).containsOnlyKeys(ORDERS);
+        assertThat(narrowed.released()).containsExactly("new");
+    }
+
+    @Test
+    void widerPatternsLeaveTheWritableTopicsOfAFormerPrimaryAlone() {
+        var preview = preview(Kind.DEPOSED, OF_FORMER, OF_PROMOTED, List.of(held("orders")), ALL);
+
+        assertThat(preview.sharedEnds()).containsOnlyKeys(ORDERS);
+        assertThat(preview.idsToHold()).containsExactly("e");
+        assertThat(preview.ownTopicsInPatterns()).containsExactly("new");
+    }
+
+    @Test
+    void formerPrimaryThatWasNotToldHoldsWhatThePromotedClusterWouldHaveHeld() {
+        assertThat(untold("n*", ALL).idsToHold()).containsExactlyInAnyOrder("e", "n");
+        assertThat(untold("n*", ALL).sharedEnds()).containsOnlyKeys(ORDERS, NEW);
+        for (var preview : List.of(untold("o*", ALL), untold("n*", NONE))) {
+            assertThat(preview.idsToHold()).containsExactly("e");
+            assertThat(preview.sharedEnds()).containsOnlyKeys(ORDERS);
+            assertThat(preview.formerCopiesLeftOut()).isEmpty();
+        }
+    }
+
+    @Test
+    void afterADetachOnlyTheCopiedTopicsAreRewoundAndNoneMayBeLeftOut() {
+        var all = preview(Kind.PRIMARY, OF_FORMER, OF_PROMOTED, List.of(), ALL);
+        assertThat(all.idsToHold()).isEmpty();
+        assertThat(all.sharedEnds()).isEqualTo(Map.of(ORDERS, 5L));
+        assertThat(all.formerCopiesLeftOut()).isEmpty();
+
+        var none = preview(Kind.PRIMARY, OF_FORMER, OF_PROMOTED, List.of(), NONE);
+        assertThat(none.sharedEnds()).isEmpty();
+        assertThat(none.formerCopiesLeftOut()).containsExactly("orders");
     }
 
     @Test
     void promotedClusterLosesItsOwnRecordsAfterThePrimaryHasTakenTheRoleBack() {
-        assertThat(preview(Kind.DEPOSED, OF_PROMOTED, OF_FORMER, List.of()).sharedEnds(_ -> true))
+        assertThat(preview(Kind.DEPOSED, OF_PROMOTED, OF_FORMER, List.of(held("orders")), ALL)
+                        .sharedEnds())
                 .isEqualTo(Map.of(ORDERS, 5L));
     }
 
@@ -41,29 +80,29 @@ class RewindPreviewTest {
         var waiting = StandbyStatus.Topic.stopped("orders", "Run it again with " + StandbyStatus.REWIND_OPTION);
         var copied = new StandbyStatus.Topic("orders", StandbyStatus.FOLLOWING, 0, 0, "", "");
 
-        assertThat(preview(Kind.STANDBY, OF_FORMER, OF_PROMOTED, List.of(copied))
-                        .sharedEnds(_ -> true))
+        assertThat(preview(Kind.STANDBY, OF_FORMER, OF_PROMOTED, List.of(copied), ALL)
+                        .sharedEnds())
                 .isEmpty();
-        assertThat(preview(Kind.STANDBY, OF_FORMER, OF_PROMOTED, List.of(waiting))
-                        .sharedEnds(_ -> true))
+        assertThat(preview(Kind.STANDBY, OF_FORMER, OF_PROMOTED, List.of(copied), NONE)
+                        .formerCopiesLeftOut())
+                .isEmpty();
+        assertThat(preview(Kind.STANDBY, OF_FORMER, OF_PROMOTED, List.of(waiting), ALL)
+                        .sharedEnds())
                 .isEqualTo(Map.of(ORDERS, 5L));
     }
 
     @Test
     void topicThatReturnsToTheLinkCountsButATopicOfTheStandbyDoesNot() {
-        assertThat(preview(Kind.STANDBY, OF_FORMER, OF_PROMOTED, List.of()).sharedEnds(_ -> true))
+        assertThat(preview(Kind.STANDBY, OF_FORMER, OF_PROMOTED, List.of(), ALL).sharedEnds())
                 .isEqualTo(Map.of(ORDERS, 5L));
-        assertThat(preview(Kind.STANDBY, OF_FORMER, OF_PROMOTED, List.of()).sharedEnds(_ -> false))
-                .isEmpty();
-        assertThat(preview(Kind.STANDBY, OF_PROMOTED, OF_FORMER, List.of()).sharedEnds(_ -> true))
+        assertThat(preview(Kind.STANDBY, OF_PROMOTED, OF_FORMER, List.of(), ALL).sharedEnds())
                 .isEqualTo(Map.of(ORDERS, 5L));
     }
 
     @Test
     void topicThatTheNewLinkHasNotComparedYetCounts() {
-        var held = new StandbyStatus.Topic("orders", StandbyStatus.READ_ONLY, 0, 0, "", "");
-
-        assertThat(preview(Kind.STANDBY, OF_FORMER, OF_PROMOTED, List.of(held)).sharedEnds(_ -> true))
+        assertThat(preview(Kind.STANDBY, OF_FORMER, OF_PROMOTED, List.of(held("orders")), ALL)
+                        .sharedEnds())
                 .isEqualTo(Map.of(ORDERS, 5L));
     }
 
@@ -71,28 +110,45 @@ class RewindPreviewTest {
     void namesTheTopicsWhosePartitionsTheFailoverHasLost() {
         Map<String, Source> grown =
                 Map.of("orders", new Source("e", 3, 0, "", List.of()), "new", new Source("n", 2, 0, "", List.of()));
-        var preview = preview(Kind.DEPOSED, grown, OF_PROMOTED, List.of());
 
-        assertThat(withMorePartitions(preview, _ -> true)).isEqualTo(Map.of("orders", 3));
-        assertThat(withMorePartitions(preview, "new"::equals)).isEqualTo(Map.of("orders", 3));
-        assertThat(withMorePartitions(preview(Kind.DEPOSED, OF_FORMER, OF_PROMOTED, List.of()), _ -> true))
-                .isEmpty();
+        assertThat(withMorePartitions(grown, ALL)).isEqualTo(Map.of("orders", 3));
+        assertThat(withMorePartitions(grown, "new"::equals)).isEqualTo(Map.of("orders", 3));
+        assertThat(withMorePartitions(OF_FORMER, ALL)).isEmpty();
     }
 
-    private static Map<String, Integer> withMorePartitions(RewindPreview preview, Predicate<String> selection) {
-        return preview.topicsWithMorePartitions(preview.sharedEnds(selection).keySet());
+    private static Map<String, Integer> withMorePartitions(Map<String, Source> own, Predicate<String> selection) {
+        var preview = preview(Kind.DEPOSED, own, OF_PROMOTED, List.of(held("orders"), held("new")), selection);
+        return preview.topicsWithMorePartitions(preview.sharedEnds().keySet());
+    }
+
+    private static StandbyStatus.Topic held(String name) {
+        return new StandbyStatus.Topic(name, StandbyStatus.READ_ONLY, 0, 0, "", "");
     }
 
     private static RewindPreview preview(
-            Kind kind, Map<String, Source> own, Map<String, Source> ofPrimary, List<StandbyStatus.Topic> rows) {
+            Kind kind,
+            Map<String, Source> own,
+            Map<String, Source> ofPrimary,
+            List<StandbyStatus.Topic> rows,
+            Predicate<String> selection) {
         return new RewindPreview(
-                cluster("primary", kind, own),
-                cluster("", Kind.PRIMARY, ofPrimary),
-                StandbyStatus.NO_STANDBY.with(rows, List.of()));
+                cluster(kind, own, Optional.empty()),
+                cluster(Kind.PRIMARY, ofPrimary, Optional.empty()),
+                StandbyStatus.NO_STANDBY.with(rows, List.of()),
+                selection);
     }
 
-    private static Primary cluster(String standbyOf, Kind kind, Map<String, Source> topics) {
-        var standing = new Standing(RoleEpoch.first("primary"), kind, Optional.empty());
-        return new Primary("id", standbyOf, topics, List.of(), 0, 0, Optional.empty(), Optional.of(standing));
+    private static RewindPreview untold(String formerPattern, Predicate<String> selection) {
+        var former = new StandbyStatus.Selection(List.of(formerPattern), List.of(), Optional.empty());
+        return new RewindPreview(
+                cluster(Kind.PRIMARY, OF_FORMER, Optional.empty()),
+                cluster(Kind.PRIMARY, OF_PROMOTED, Optional.of(former)),
+                StandbyStatus.NO_STANDBY,
+                selection);
+    }
+
+    private static Primary cluster(Kind kind, Map<String, Source> topics, Optional<StandbyStatus.Selection> former) {
+        var standing = new Standing(RoleEpoch.first("primary"), kind, former);
+        return new Primary("id", "", topics, List.of(), 0, 0, Optional.empty(), Optional.of(standing));
     }
 }

@@ -29,7 +29,7 @@ public record TopicSelection(List<String> included, List<String> excluded) {
             if (matching.isEmpty()) {
                 throw new MigrationException(
                         MigrationException.Kind.NOT_FOUND,
-                        "The source has no topic '" + pattern + "'. Correct --topic, or omit it to get all topics.");
+                        "The source has no topic '" + pattern + "'. Correct that pattern of --topic.");
             }
             selected.addAll(matching);
         }

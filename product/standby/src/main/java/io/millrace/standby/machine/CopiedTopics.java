@@ -229,9 +229,12 @@ final class CopiedTopics {
             String delayed = isRewound ? "The primary lacks it, so this empty topic was to be deleted." : cause;
             notes.put(
                     topic.name(),
-                    primary.topics().containsKey(topic.name()) && isSelected(topic.name())
-                            ? TopicNote.stopped(cause + " The primary has a new topic of this name. " + kept
-                                    + ". To copy the new one now, delete it here.")
+                    primary.topics().containsKey(topic.name())
+                            ? TopicNote.stopped(
+                                    cause + " The primary has a new topic of this name. " + kept
+                                            + (isSelected(topic.name())
+                                                    ? ". To copy the new one now, delete it here."
+                                                    : ". Delete it here. The new one is not copied, because the patterns leave it out."))
                             : new TopicNote(CopyRow.State.DELETED, cause + ' ' + kept + '.', delayed, 0));
         }
         // The deletion of a copy marks it as incomplete, but the primary no longer has these topics either.

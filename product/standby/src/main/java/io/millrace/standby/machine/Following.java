@@ -83,9 +83,7 @@ final class Following {
 
     private Step checkRole(Primary primary, boolean withMetadata) {
         if (at.link.phase() == StandbyLink.Phase.FOLLOWING) {
-            if (at.hasEpochs(primary)
-                    && (PeerContact.is(primary, PairRole.Kind.YIELDING)
-                            || PeerContact.is(primary, PairRole.Kind.DETACHED))) {
+            if (at.hasEpochs(primary) && (primary.is(PairRole.Kind.YIELDING) || primary.is(PairRole.Kind.DETACHED))) {
                 // No switch is in progress here, so a new epoch lets the primary go on.
                 RoleEpoch next = at.role.epoch().next(primary.clusterId(), at.now.timeMs());
                 return at.become(

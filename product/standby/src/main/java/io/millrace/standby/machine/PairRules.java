@@ -37,8 +37,6 @@ public final class PairRules {
         PairRole next = request.switchEpoch()
                 .map(epoch -> yielding(own, epoch))
                 .orElseGet(() -> following(image, link, own, nowMs));
-        boolean wasPrimary = next.kind() == Kind.YIELDING
-                || (own.kind() == Kind.PRIMARY && own.epoch().number() > 0);
         CopyProgress stored = StandbyMarks.progress(image, link.primaryId());
         boolean isFirst = StandbyMarks.link(image).isEmpty() && !link.rewinds();
         // The count stays, so that the director notices older disks also at a new address. A switch makes both clusters
@@ -51,7 +49,7 @@ public final class PairRules {
                         image,
                         link.primaryId(),
                         Optional.of(link),
-                        hold(image, link, request.heldTopicIds(), wasPrimary),
+                        hold(image, link, request.heldTopicIds(), next.kind() == Kind.YIELDING),
                         next));
     }
 
@@ -233,15 +231,12 @@ public final class PairRules {
             return Optional.empty();
         }
         requireNoOtherPrimary(image, link);
-        // An operator may have made a former primary the standby before it learned of the epoch.
-        boolean wasPrimary = own.kind() != Kind.STANDBY
-                || CopyQueries.marked(image, CopyMark::isCopy).isEmpty();
         StandbyLink next = StandbyMarks.link(image).orElse(link).in(Phase.FOLLOWING);
         return Optional.of(change(
                 image,
                 link.primaryId(),
                 Optional.of(next),
-                hold(image, next, topicIds, wasPrimary),
+                hold(image, next, topicIds, own.kind() != Kind.STANDBY),
                 new PairRole(epoch, own.kind() == Kind.STANDBY ? Kind.STANDBY : Kind.DEPOSED, Optional.empty())));
     }
 

@@ -81,10 +81,6 @@ final class PeerContact {
         return ids.filter(id -> !id.isEmpty()).sorted().toList();
     }
 
-    static boolean is(Primary peer, PairRole.Kind kind) {
-        return peer.standing().filter(standing -> standing.kind() == kind).isPresent();
-    }
-
     /**
      * Raises the count in both clusters, so that older disks of the primary are recognised from now on. Ends the round if a planned switch has reset
      * the count, because the metadata is then copied first.

@@ -16,10 +16,10 @@ final class PeerWatch {
 
     static Step round(Situation at) {
         return PeerContact.describe(at, false, peer -> {
-            if (PeerContact.is(peer, PairRole.Kind.DETACHED)) {
+            if (peer.is(PairRole.Kind.DETACHED)) {
                 return end(at);
             }
-            if (PeerContact.is(peer, PairRole.Kind.DEPOSED)) {
+            if (peer.is(PairRole.Kind.DEPOSED)) {
                 return found(at, Peer.READ_ONLY, "");
             }
             if (peer.standbyOf().isEmpty()) {

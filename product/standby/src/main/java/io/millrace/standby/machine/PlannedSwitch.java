@@ -91,7 +91,7 @@ final class PlannedSwitch {
     /** Without epochs, a primary that yields is just the standby of this cluster. */
     private boolean hasYielded(Primary primary) {
         return at.hasEpochs(primary)
-                ? PeerContact.is(primary, PairRole.Kind.YIELDING)
+                ? primary.is(PairRole.Kind.YIELDING)
                 : primary.standbyOf().equals(at.ownId());
     }
 

@@ -157,7 +157,7 @@ public final class StatusReport {
     static String refusalOfClients(StandbyLink link, PairRole role) {
         return (role.kind() == PairRole.Kind.DEPOSED
                         ? link.primaryAddress()
-                                + " was promoted by force, so this cluster takes no records. To follow it, run 'millrace standby create --from "
+                                + " was promoted by force, so this cluster takes no records in the topics of the link. To follow it, run 'millrace standby create --from "
                                 + link.primaryAddress()
                                 + (StandbyLink.isSecured(link.primary()) ? " --from-config FILE" : "")
                                 + " --rewind'."

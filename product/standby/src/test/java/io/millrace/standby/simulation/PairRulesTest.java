@@ -138,21 +138,26 @@ class PairRulesTest {
     }
 
     @Test
-    void primaryThatAnOperatorMakesTheStandbyRaisesTheEpochAndHoldsTheChosenTopics() {
-        var _ = topic("orders");
+    void primaryThatAnOperatorMakesTheStandbyRaisesTheEpochAndHoldsOnlyTheNamedTopics() {
+        String named = topic("orders");
+        var _ = topic("orders.own");
         announce(toWest(), first.next(east.id, 1), List.of(), false);
-        create(toWest(), List.of(), Optional.empty());
+        create(toWest(), List.of(named), Optional.empty());
         assertThat(east.role().epoch()).isEqualTo(new RoleEpoch(2, pair.west.id, pair.nowMs));
         assertThat(east.mark("orders").isReadOnly()).isTrue();
+        assertThat(east.mark("orders.own").isReadOnly()).isFalse();
     }
 
+    /** The operator has confirmed a rewind of other topics. */
     @Test
-    void formerPrimaryThatBecameTheStandbyBeforeItWasToldHoldsTheChosenTopics() {
-        var _ = topic("orders");
+    void formerPrimaryThatBecameTheStandbyBeforeItWasToldHoldsOnlyTheCopiedTopics() {
+        String copied = topic("orders");
+        var _ = topic("orders.own");
         create(toWest(), List.of(), Optional.empty());
         assertThat(east.mark("orders").isReadOnly()).isFalse();
-        announce(toWest(), first.next(pair.west.id, 1), List.of(), false);
+        announce(toWest(), first.next(pair.west.id, 1), List.of(copied), false);
         assertThat(east.mark("orders").isReadOnly()).isTrue();
+        assertThat(east.mark("orders.own").isReadOnly()).isFalse();
         assertThat(east.role().kind()).isEqualTo(PairRole.Kind.STANDBY);
     }
 

@@ -88,7 +88,7 @@ final class SimulatedPair {
     }
 
     private static DescribePrimaryCall.Primary describe(ModelCluster cluster) {
-        return Descriptions.of(cluster.image(), new DescribePrimaryCall.Request(false, cluster.other().id, true));
+        return Descriptions.of(cluster.image(), new DescribePrimaryCall.Request(true, cluster.other().id, true));
     }
 
     void trace(Supplier<String> event) {
@@ -126,8 +126,9 @@ final class SimulatedPair {
                 keepMs,
                 rewinds,
                 StandbyLink.Phase.FOLLOWING);
+        List<String> held = describe(standby).topicIdsToHold(describe(standby.other()), link.selection());
         List<MetadataCommand> commands =
-                PairRules.create(standby.image(), new CreateStandbyCall.Request(link, List.of(), List.of()), nowMs);
+                PairRules.create(standby.image(), new CreateStandbyCall.Request(link, held, List.of()), nowMs);
         checks.creating(standby, link);
         commands.forEach(standby::apply);
     }

@@ -76,6 +76,32 @@ class StandbyRewindIT {
         }
     }
 
+    @Test
+    void linkAfterADetachKeepsTheTopicsThatWereNeverCopiedAndLeavesOutNoFormerCopy() {
+        try (var east = Region.single("detached-east");
+                var west = Region.single("detached-west")) {
+            west.write("orders", List.of("shared"));
+            east.follow(west, "--topic", "orders");
+            east.awaitCut();
+            east.millrace("standby", "promote").assertSucceeded();
+            east.write("own", List.of("kept"));
+            west.millrace("standby", "promote", "--force", "--detach").assertSucceeded();
+            east.write("orders", List.of("lost"));
+
+            assertThat(east.createLink(west, "--exclude", "orders")
+                            .assertFailed()
+                            .err())
+                    .contains("cannot stay outside the link", "before: orders.");
+            assertThat(east.follow(west, "--rewind", "--topic=").err())
+                    .contains("only this cluster has in orders: 1", "does not leave them out: own.");
+            east.awaitCut();
+
+            assertThat(east.read("orders")).containsExactly("shared");
+            east.write("own", List.of("later"));
+            assertThat(east.read("own")).containsExactly("kept", "later");
+        }
+    }
+
     /** The former primary can learn of the promotion by itself, and then has the link from before the switch. */
     @Test
     void formerPrimaryTakesTheLatestPatternsOfThePair() {

@@ -36,11 +36,8 @@ public final class StandbyMarks {
                 .orElseGet(() -> link(image)
                                 .filter(link -> link.primaryId().equals(peerId))
                                 .isPresent()
-                        ? new PairRole(RoleEpoch.first(peerId), PairRole.Kind.STANDBY, Optional.empty())
-                        : new PairRole(
-                                RoleEpoch.first(image.clusterId().toString()),
-                                PairRole.Kind.PRIMARY,
-                                Optional.empty()));
+                        ? new PairRole(RoleEpoch.first(peerId), PairRole.Kind.STANDBY)
+                        : new PairRole(RoleEpoch.first(image.clusterId().toString()), PairRole.Kind.PRIMARY));
     }
 
     /** Returns the link, or else the link that this cluster had before its last promotion, while it watches that former primary. */

@@ -12,7 +12,7 @@ public final class AnnounceRoleCall {
 
     /**
      * @param link the one with which the receiver would follow the sender
-     * @param topicIds the receiver's topics that the sender has, and the sender's that the receiver may have copied
+     * @param topicIds of the topics of the link: the receiver's that the sender has copied, and the sender's that the receiver may have copied
      * @param isHandover whether it is the last step of a planned switch. The receiver refuses it unless it still yields in the epoch before, and
      *     the sender has all its topics
      */

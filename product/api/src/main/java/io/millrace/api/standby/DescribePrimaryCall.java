@@ -10,6 +10,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.ScramMechanism;
 
@@ -72,22 +73,19 @@ public final class DescribePrimaryCall {
         }
 
         /**
-         * Returns the ids of the topics that a former primary has to make read-only when it becomes the standby of the promoted cluster. If it
-         * does not know of the promotion yet, those include the topics that the promoted cluster would have made read-only.
+         * Returns the ids of the topics that a former primary has to make read-only if it becomes the standby before it has learned of the
+         * promotion. They are those that it would have made read-only, without those that the new link would release at once.
          *
          * @param selection that of the new link
          */
         public List<String> topicIdsToHold(Primary promoted, Predicate<String> selection) {
-            Optional<Predicate<String>> former = promoted.standing
-                    .flatMap(Standing::formerSelection)
-                    .map(patterns -> StandbyLink.selection(patterns.included(), patterns.excluded()));
-            Predicate<String> isMissed = former.filter(_ -> is(PairRole.Kind.PRIMARY))
-                    .map(selection::and)
+            Predicate<String> wasLinked = promoted.standing
+                    .filter(_ -> is(PairRole.Kind.PRIMARY))
+                    .map(Standing::formerTopics)
                     .orElse(_ -> false);
-            boolean isFormerPrimary = is(PairRole.Kind.DEPOSED) || (is(PairRole.Kind.PRIMARY) && former.isPresent());
+            Predicate<String> isHeld = wasLinked.and(selection.or(name -> sharesHistory(name, promoted)));
             return topics.entrySet().stream()
-                    .filter(topic -> isFormerPrimary
-                            && (sharesHistory(topic.getKey(), promoted) || isMissed.test(topic.getKey())))
+                    .filter(topic -> isHeld.test(topic.getKey()))
                     .map(topic -> topic.getValue().id())
                     .sorted()
                     .toList();
@@ -115,8 +113,23 @@ public final class DescribePrimaryCall {
         }
     }
 
-    /** @param formerSelection the topics that this cluster has copied from the one that asks, if it was promoted in its place */
-    public record Standing(RoleEpoch epoch, PairRole.Kind kind, Optional<StandbyStatus.Selection> formerSelection) {}
+    /**
+     * @param formerSelection the topics that this cluster has copied from the one that asks, if it was promoted in its place
+     * @param otherTopics see {@link PairRole}
+     */
+    public record Standing(
+            RoleEpoch epoch,
+            PairRole.Kind kind,
+            Optional<StandbyStatus.Selection> formerSelection,
+            List<String> otherTopics) {
+        /** Returns the test for the names of the topics that were in the link at the promotion. */
+        public Predicate<String> formerTopics() {
+            Predicate<String> isOther = Set.copyOf(otherTopics)::contains;
+            return formerSelection
+                    .map(patterns -> isOther.or(StandbyLink.selection(patterns.included(), patterns.excluded())))
+                    .orElse(isOther);
+        }
+    }
 
     /**
      * A topic of the primary.

@@ -22,8 +22,11 @@ record CopyReport(StandbyStatus compared, Predicate<String> selection) {
                 .filter(topic -> topic.state().equals(StandbyStatus.FOLLOWING))
                 .toList();
         return OwnNames.names(copies.stream().map(StandbyStatus.Topic::name).filter(selection.negate()))
-                        .map(names -> "\nIt also copies these topics, because they were in the link before: " + names
-                                + ". To end such a copy, delete it here.")
+                        .map(
+                                names ->
+                                        "\nIt also copies these topics, which take dead letters or were in the link before: "
+                                                + names
+                                                + ". To end such a copy, delete it here. A dead-letter topic is then copied again, unless --exclude names it.")
                         .orElse("")
                 + problems(
                         "These copies lack records:",

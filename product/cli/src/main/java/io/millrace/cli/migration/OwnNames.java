@@ -80,16 +80,13 @@ record OwnNames(ClusterAdmin standby, Primary own, StandbyStatus before, Standby
                                 + names + '.');
     }
 
-    /** A failover would make such a topic read-only in the former primary, and the rewind would put its records aside. */
-    void requireNoFormerCopiesLeftOut(RewindPreview preview) {
-        names(preview.formerCopiesLeftOut())
-                .filter(_ -> own.standing().isPresent())
-                .ifPresent(names -> {
-                    throw CliException.failed(
-                            "These topics cannot stay outside the link, because one cluster has copied them from the other before: "
-                                    + names
-                                    + ". Include them in the patterns, or delete each in the cluster that does not need it. To keep the records of a deleted one, run 'millrace topic undelete TOPIC --as NAME'.");
-                });
+    /** Returns sentences for a dry run, which does not get the verdict of the brokers. */
+    static Optional<String> namesakes(RewindPreview preview) {
+        return names(preview.namesakes())
+                .map(
+                        names ->
+                                "Both clusters have topics of these names, and neither is a copy of the other: " + names
+                                        + ". If one has records here, it would not be copied. Leave it out with --exclude, or delete it here.");
     }
 
     /** Returns sentences about the topics that take records in the standby, although the operator may not expect that. */

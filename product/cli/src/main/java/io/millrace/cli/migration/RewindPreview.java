@@ -90,9 +90,12 @@ final class RewindPreview {
         return names().filter(name -> isHeld(name) && !isRewound(name));
     }
 
-    /** Returns the topics that both clusters write to and that the link leaves out, although one is an earlier copy of the other. */
-    Stream<String> formerCopiesLeftOut() {
-        return names().filter(name -> isWritable(name) && !selection.test(name) && own.sharesHistory(name, primary));
+    /** Returns the writable topics that have only their names in common with topics that the link asks for. */
+    Stream<String> namesakes() {
+        return names().filter(name -> isWritable(name)
+                && selection.test(name)
+                && primary.topics().containsKey(name)
+                && !own.sharesHistory(name, primary));
     }
 
     /** Returns the topics that stay writable because the primary lacks them, although the link does not leave them out. */

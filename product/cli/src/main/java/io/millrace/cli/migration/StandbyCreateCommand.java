@@ -133,7 +133,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
             StandbyStatus before = status(admin);
             Predicate<String> selection = selection(before, link, omitted);
             var preview = new RewindPreview(own, described, before, selection);
-            requireOwnNamesKept(new OwnNames(admin, own, before, link), primary, preview);
+            checkOwnNames(new OwnNames(admin, own, before, link), primary, preview);
             OwnNames.uncopiedGroups(primary, link).ifPresent(this::warn);
             Optional<SchemaMirror> schemas = checkSchemas(admin, primary, own);
             RewindReport report = rewinds || confirmation.isDryRun()
@@ -156,9 +156,9 @@ final class StandbyCreateCommand extends StandbySubcommand {
         }
     }
 
-    private void requireOwnNamesKept(OwnNames names, ClusterAdmin primary, RewindPreview preview) {
+    private void checkOwnNames(OwnNames names, ClusterAdmin primary, RewindPreview preview) {
         names.requireGroupsKept(primary);
-        names.requireNoFormerCopiesLeftOut(preview);
+        OwnNames.namesakes(preview).filter(_ -> confirmation.isDryRun()).ifPresent(this::warn);
         OwnNames.writableTopics(preview).forEach(this::warn);
     }
 
@@ -289,7 +289,8 @@ final class StandbyCreateCommand extends StandbySubcommand {
                 throw CliException.failed("This cluster was promoted in the place of " + from
                         + ". If clients use that one, as after a test with --detach, delete these topics here and run the command again: "
                         + names
-                        + ". If clients use this cluster, run this command there, which makes that one the standby.");
+                        + ". To keep the records of a deleted one, run 'millrace topic undelete TOPIC --as NAME'."
+                        + " If clients use this cluster, run this command there, which makes that one the standby.");
             });
         }
     }

@@ -41,31 +41,33 @@ class RewindPreviewTest {
         var preview = preview(Kind.DEPOSED, OF_FORMER, OF_PROMOTED, List.of(held("orders")), ALL);
 
         assertThat(preview.sharedEnds()).containsOnlyKeys(ORDERS);
-        assertThat(preview.idsToHold()).containsExactly("e");
+        assertThat(preview.idsToHold()).isEmpty();
         assertThat(preview.ownTopicsInPatterns()).containsExactly("new");
     }
 
     @Test
     void formerPrimaryThatWasNotToldHoldsWhatThePromotedClusterWouldHaveHeld() {
         assertThat(untold("n*", ALL).idsToHold()).containsExactlyInAnyOrder("e", "n");
+        assertThat(untold("n*", List.of(), NONE).sharedEnds()).isEmpty();
         assertThat(untold("n*", ALL).sharedEnds()).containsOnlyKeys(ORDERS, NEW);
         for (var preview : List.of(untold("o*", ALL), untold("n*", NONE))) {
             assertThat(preview.idsToHold()).containsExactly("e");
             assertThat(preview.sharedEnds()).containsOnlyKeys(ORDERS);
-            assertThat(preview.formerCopiesLeftOut()).isEmpty();
         }
     }
 
     @Test
-    void afterADetachOnlyTheCopiedTopicsAreRewoundAndNoneMayBeLeftOut() {
+    void afterADetachOnlyTheCopiedTopicsInThePatternsAreRewound() {
         var all = preview(Kind.PRIMARY, OF_FORMER, OF_PROMOTED, List.of(), ALL);
         assertThat(all.idsToHold()).isEmpty();
         assertThat(all.sharedEnds()).isEqualTo(Map.of(ORDERS, 5L));
-        assertThat(all.formerCopiesLeftOut()).isEmpty();
+        assertThat(all.namesakes()).isEmpty();
 
         var none = preview(Kind.PRIMARY, OF_FORMER, OF_PROMOTED, List.of(), NONE);
         assertThat(none.sharedEnds()).isEmpty();
-        assertThat(none.formerCopiesLeftOut()).containsExactly("orders");
+        assertThat(preview(Kind.PRIMARY, OF_FORMER, OF_FORMER, List.of(), "new"::equals)
+                        .namesakes())
+                .containsExactly("new");
     }
 
     @Test
@@ -82,9 +84,6 @@ class RewindPreviewTest {
 
         assertThat(preview(Kind.STANDBY, OF_FORMER, OF_PROMOTED, List.of(copied), ALL)
                         .sharedEnds())
-                .isEmpty();
-        assertThat(preview(Kind.STANDBY, OF_FORMER, OF_PROMOTED, List.of(copied), NONE)
-                        .formerCopiesLeftOut())
                 .isEmpty();
         assertThat(preview(Kind.STANDBY, OF_FORMER, OF_PROMOTED, List.of(waiting), ALL)
                         .sharedEnds())
@@ -132,23 +131,28 @@ class RewindPreviewTest {
             List<StandbyStatus.Topic> rows,
             Predicate<String> selection) {
         return new RewindPreview(
-                cluster(kind, own, Optional.empty()),
-                cluster(Kind.PRIMARY, ofPrimary, Optional.empty()),
+                cluster(kind, own, Optional.empty(), List.of()),
+                cluster(Kind.PRIMARY, ofPrimary, Optional.empty(), List.of()),
                 StandbyStatus.NO_STANDBY.with(rows, List.of()),
                 selection);
     }
 
     private static RewindPreview untold(String formerPattern, Predicate<String> selection) {
+        return untold(formerPattern, List.of("orders"), selection);
+    }
+
+    private static RewindPreview untold(String formerPattern, List<String> otherTopics, Predicate<String> selection) {
         var former = new StandbyStatus.Selection(List.of(formerPattern), List.of(), Optional.empty());
         return new RewindPreview(
-                cluster(Kind.PRIMARY, OF_FORMER, Optional.empty()),
-                cluster(Kind.PRIMARY, OF_PROMOTED, Optional.of(former)),
+                cluster(Kind.PRIMARY, OF_FORMER, Optional.empty(), List.of()),
+                cluster(Kind.PRIMARY, OF_PROMOTED, Optional.of(former), otherTopics),
                 StandbyStatus.NO_STANDBY,
                 selection);
     }
 
-    private static Primary cluster(Kind kind, Map<String, Source> topics, Optional<StandbyStatus.Selection> former) {
-        var standing = new Standing(RoleEpoch.first("primary"), kind, former);
+    private static Primary cluster(
+            Kind kind, Map<String, Source> topics, Optional<StandbyStatus.Selection> former, List<String> otherTopics) {
+        var standing = new Standing(RoleEpoch.first("primary"), kind, former, otherTopics);
         return new Primary("id", "", topics, List.of(), 0, 0, Optional.empty(), Optional.of(standing));
     }
 }

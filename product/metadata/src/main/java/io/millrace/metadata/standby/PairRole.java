@@ -1,13 +1,15 @@
 package io.millrace.metadata.standby;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
  * The role of this cluster towards one other cluster. The component names are stored.
  *
  * @param peerLink after a promotion, the link with which the former primary follows this cluster. It has the logins for both
+ * @param otherTopics the topics that were in the link at that promotion although its patterns leave them out, such as those of dead letters
  */
-public record PairRole(RoleEpoch epoch, Kind kind, Optional<StandbyLink> peerLink) {
+public record PairRole(RoleEpoch epoch, Kind kind, Optional<StandbyLink> peerLink, List<String> otherTopics) {
     public enum Kind {
         PRIMARY,
         /** A primary that takes no records during a planned switch. It goes on if the switch is abandoned. */
@@ -19,8 +21,12 @@ public record PairRole(RoleEpoch epoch, Kind kind, Optional<StandbyLink> peerLin
         DETACHED
     }
 
+    public PairRole(RoleEpoch epoch, Kind kind) {
+        this(epoch, kind, Optional.empty(), List.of());
+    }
+
     public PairRole as(Kind next) {
-        return new PairRole(epoch, next, peerLink);
+        return new PairRole(epoch, next, peerLink, otherTopics);
     }
 
     /** Whether this cluster has been the primary, and refuses what its clients still send. */

@@ -72,6 +72,10 @@ public record StandbyLink(
         return new StandbyLink(primaryId, newPrimary, newOwn, included, excluded, ownGroups, keepMs, rewinds, phase);
     }
 
+    public StandbyLink withPatterns(List<String> newIncluded, List<String> newExcluded) {
+        return new StandbyLink(primaryId, primary, own, newIncluded, newExcluded, ownGroups, keepMs, rewinds, phase);
+    }
+
     /** Returns the link that the primary gets in a planned switch. */
     public StandbyLink reversed(String ownId, Map<String, String> presentOwn) {
         return new StandbyLink(

@@ -50,9 +50,9 @@ public final class Descriptions {
         return image.state().get(StateParts.COPY_COUNTS, standbyId).orElse(0L);
     }
 
-    private static DescribePrimaryCall.Standing standing(PairRole role) {
+    static DescribePrimaryCall.Standing standing(PairRole role) {
         return new DescribePrimaryCall.Standing(
-                role.epoch(), role.kind(), role.peerLink().map(StandbyStatus.Selection::of));
+                role.epoch(), role.kind(), role.peerLink().map(StandbyStatus.Selection::of), role.otherTopics());
     }
 
     private static long settings(ClusterImage image) {

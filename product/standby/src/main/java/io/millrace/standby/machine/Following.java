@@ -86,8 +86,7 @@ final class Following {
             if (at.hasEpochs(primary) && (primary.is(PairRole.Kind.YIELDING) || primary.is(PairRole.Kind.DETACHED))) {
                 // No switch is in progress here, so a new epoch lets the primary go on.
                 RoleEpoch next = at.role.epoch().next(primary.clusterId(), at.now.timeMs());
-                return at.become(
-                        Optional.of(at.link), List.of(), new PairRole(next, PairRole.Kind.STANDBY, Optional.empty()));
+                return at.become(Optional.of(at.link), List.of(), new PairRole(next, PairRole.Kind.STANDBY));
             }
             if (primary.standbyOf().equals(at.ownId())) {
                 return Step.End.blocked(

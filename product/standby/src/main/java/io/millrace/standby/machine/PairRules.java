@@ -123,7 +123,7 @@ public final class PairRules {
         if (epoch.primaryId().equals(image.clusterId().toString())) {
             epoch = epoch.number() == 0 ? RoleEpoch.first(link.primaryId()) : epoch.next(link.primaryId(), nowMs);
         }
-        return new PairRole(epoch, Kind.STANDBY, Optional.empty());
+        return new PairRole(epoch, Kind.STANDBY);
     }
 
     /** Returns the command that begins a promotion, unless that has begun. The caller has checked the refusals of the status. */
@@ -137,14 +137,14 @@ public final class PairRules {
                 : stored;
         PairRole own = StandbyMarks.role(image, link.primaryId());
         if (StandbyMarks.link(image).isEmpty() || hasBegun(link, own)) {
-            PairRole next = detaches ? new PairRole(own.epoch(), Kind.DETACHED, Optional.empty()) : own;
+            PairRole next = detaches ? new PairRole(own.epoch(), Kind.DETACHED) : own;
             return Optional.of(change(
                             image, link.primaryId(), StandbyMarks.link(image).map(_ -> link), List.of(), next))
                     .filter(_ -> detaches || !link.equals(stored));
         }
         if (request.isForced()) {
             PairRole next = detaches
-                    ? new PairRole(own.epoch(), Kind.DETACHED, Optional.empty())
+                    ? new PairRole(own.epoch(), Kind.DETACHED)
                     : primary(image, link, own.epoch().next(image.clusterId().toString(), nowMs));
             return Optional.of(change(
                     image,
@@ -164,7 +164,11 @@ public final class PairRules {
     }
 
     static PairRole primary(ClusterImage image, StandbyLink link, RoleEpoch epoch) {
-        return new PairRole(epoch, Kind.PRIMARY, Optional.of(peerLink(image, link)));
+        List<String> otherTopics = CopyQueries.marked(image, CopyMark::isReadOnly).stream()
+                .map(TopicImage::name)
+                .filter(link.selection().negate())
+                .toList();
+        return new PairRole(epoch, Kind.PRIMARY, Optional.of(peerLink(image, link)), otherTopics);
     }
 
     static StandbyLink peerLink(ClusterImage image, StandbyLink link) {
@@ -198,7 +202,7 @@ public final class PairRules {
                 link.primaryId(),
                 StandbyMarks.link(image),
                 List.of(),
-                new PairRole(request.epoch(), Kind.STANDBY, Optional.empty())));
+                new PairRole(request.epoch(), Kind.STANDBY)));
     }
 
     /** A former primary can return at another address, or with another login. The promoted cluster then watches it there. */
@@ -211,7 +215,7 @@ public final class PairRules {
                         link.primaryId(),
                         StandbyMarks.link(image),
                         List.of(),
-                        new PairRole(own.epoch(), own.kind(), Optional.of(next))));
+                        new PairRole(own.epoch(), own.kind(), Optional.of(next), own.otherTopics())));
     }
 
     /**
@@ -237,14 +241,14 @@ public final class PairRules {
                 link.primaryId(),
                 Optional.of(next),
                 hold(image, next, topicIds, own.kind() != Kind.STANDBY),
-                new PairRole(epoch, own.kind() == Kind.STANDBY ? Kind.STANDBY : Kind.DEPOSED, Optional.empty())));
+                new PairRole(epoch, own.kind() == Kind.STANDBY ? Kind.STANDBY : Kind.DEPOSED)));
     }
 
     /** A standby is promoted only by the handover that it has asked for. Otherwise it has lost metadata, and may lack records. */
     private static MetadataCommand confirmAsPrimary(
             ClusterImage image, StandbyLink link, PairRole own, RoleEpoch epoch) {
         Optional<StandbyLink> present = StandbyMarks.link(image);
-        var confirmed = new PairRole(epoch, Kind.PRIMARY, own.peerLink());
+        var confirmed = new PairRole(epoch, Kind.PRIMARY, own.peerLink(), own.otherTopics());
         return switch (own.kind()) {
             case PRIMARY, DETACHED -> change(image, link.primaryId(), present, List.of(), confirmed);
             case YIELDING ->
@@ -260,7 +264,7 @@ public final class PairRules {
                                 link.primaryId(),
                                 Optional.of(stored.in(Phase.FOLLOWING)),
                                 List.of(),
-                                new PairRole(epoch, own.kind(), Optional.empty()));
+                                new PairRole(epoch, own.kind()));
             }
         };
     }

@@ -8,8 +8,10 @@ import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.standby.CopyProgress;
 import io.millrace.metadata.standby.PairRole;
 import io.millrace.metadata.standby.RoleEpoch;
+import io.millrace.metadata.standby.StandbyLink;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -31,21 +33,6 @@ final class PeerContact {
         });
     }
 
-    /**
-     * Makes the topics read-only whose copies the other cluster has promoted. A former primary that has found the new epoch by itself
-     * may have missed some, because its patterns are from the last switch.
-     */
-    static Step holdPromotedTopics(Situation at, Supplier<Step> then) {
-        return describe(at, true, peer -> {
-            List<String> ids = topicIds(peer.topics().entrySet().stream()
-                    .flatMap(theirs -> at.image().topic(theirs.getKey()).stream()
-                            .map(own -> own.id().toString())
-                            .filter(theirs.getValue().promotedFrom()::equals)));
-            return at.submit(
-                    PairRules.holdTopics(at.image(), at.link, ids).stream().toList(), then);
-        });
-    }
-
     private static String otherCluster(Situation at, Primary peer) {
         return at.link.primaryAddress() + " is now the cluster " + peer.clusterId() + ", not the primary "
                 + at.link.primaryId()
@@ -58,16 +45,13 @@ final class PeerContact {
         DescribePrimaryCall.Standing theirs = peer.standing().orElseThrow();
         RoleEpoch own = at.role.epoch();
         if (theirs.epoch().replaces(own)) {
-            List<String> ids = topicIds(
-                    peer.topics().values().stream().flatMap(topic -> Stream.of(topic.id(), topic.promotedFrom())));
-            return at.submit(
-                    PairRules.learn(at.image(), at.link, theirs.epoch(), ids).stream()
-                            .toList(),
-                    () -> Step.End.AGAIN);
+            return learn(at, theirs);
         }
         if (own.replaces(theirs.epoch())
                 && (theirs.kind() != PairRole.Kind.DETACHED || own.primaryId().equals(peer.clusterId()))) {
+            Predicate<String> wasLinked = Descriptions.standing(at.role).formerTopics();
             List<String> ids = topicIds(CopyQueries.marked(at.image(), _ -> true).stream()
+                    .filter(topic -> wasLinked.test(topic.name()))
                     .flatMap(topic -> Stream.of(
                             topic.id().toString(),
                             StandbyMarks.of(at.image(), topic.name()).sourceId())));
@@ -75,6 +59,19 @@ final class PeerContact {
                     new AnnounceRoleCall.Request(at.peerLink(), own, ids, false), () -> Step.End.AGAIN);
         }
         return then.apply(peer);
+    }
+
+    /** The patterns that a primary has are from the last switch, so it takes those of the promoted cluster. A standby has chosen its topics. */
+    private static Step learn(Situation at, DescribePrimaryCall.Standing theirs) {
+        StandbyLink link = theirs.formerSelection()
+                .map(former -> at.link.withPatterns(former.included(), former.excluded()))
+                .orElse(at.link);
+        List<String> ids = topicIds(theirs.otherTopics().stream()
+                .filter(_ -> at.role.kind() != PairRole.Kind.STANDBY)
+                .flatMap(name -> at.image().topic(name).stream())
+                .map(topic -> topic.id().toString()));
+        return at.submit(
+                PairRules.learn(at.image(), link, theirs.epoch(), ids).stream().toList(), () -> Step.End.AGAIN);
     }
 
     private static List<String> topicIds(Stream<String> ids) {

@@ -33,7 +33,7 @@ final class PeerWatch {
     }
 
     static Step end(Situation at) {
-        return at.become(Optional.empty(), List.of(), new PairRole(at.role.epoch(), at.role.kind(), Optional.empty()));
+        return at.become(Optional.empty(), List.of(), new PairRole(at.role.epoch(), at.role.kind()));
     }
 
     private static Step judge(Situation at, StandbyStatus status) {

@@ -57,11 +57,10 @@ public final class StandbyStateMachine {
         if (PairRules.hasBegun(at.link, at.role)) {
             return Promotion.release(at);
         }
-        Supplier<Step> blocked = () -> Step.End.blocked(StatusReport.refusalOfClients(at.link, at.role));
-        if (at.role.kind() == PairRole.Kind.DEPOSED) {
-            return PeerContact.holdPromotedTopics(at, blocked);
-        }
-        return at.role.refusesClients() ? PeerContact.describe(at, false, _ -> blocked.get()) : following.round();
+        return at.role.refusesClients()
+                ? PeerContact.describe(
+                        at, false, _ -> Step.End.blocked(StatusReport.refusalOfClients(at.link, at.role)))
+                : following.round();
     }
 
     /**

@@ -112,7 +112,9 @@ record TopicAdoption(
                 partitions.stream()
                         .map(partition -> CopyQueries.uploaded(at.image(), topic, partition.partition()))
                         .toList(),
-                isSelected.test(topic.name()),
+                StandbyMarks.of(at.image(), topic.name()).isReadOnly()
+                        ? isSelected.test(topic.name())
+                        : at.selects(topic.name()),
                 isFromOlderDisks());
         Optional<DescribePrimaryCall.Source> source =
                 Optional.ofNullable(primary.topics().get(topic.name()));

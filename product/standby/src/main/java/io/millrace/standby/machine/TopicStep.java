@@ -34,7 +34,8 @@ sealed interface TopicStep {
     /**
      * @param ends those of its partitions. They are final only if it is read-only, and its producers are fenced
      * @param uploaded the ends of their records in the bucket
-     * @param isSelected whether the link asks for it
+     * @param isSelected whether the link asks for it. For a writable topic only the patterns count, because the preview of a rewind knows no
+     *     dead-letter topics
      * @param isFromOlderDisks whether this cluster has lost a state that the primary had copied. No comparison of last records proves its log equal
      */
     record Local(
@@ -78,7 +79,7 @@ sealed interface TopicStep {
         if (local.mark().isReadOnly()) {
             return local.isSelected() || local.sharesHistory(source) ? step : new Remark(CopyMark.Role.WRITABLE);
         }
-        if (local.sharesHistory(source) || (surplus == 0 && step instanceof Copy)) {
+        if ((local.isSelected() && local.sharesHistory(source)) || (surplus == 0 && step instanceof Copy)) {
             return new Remark(CopyMark.Role.HELD);
         }
         return surplus == 0

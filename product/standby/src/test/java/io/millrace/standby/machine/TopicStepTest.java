@@ -47,6 +47,15 @@ class TopicStepTest {
     }
 
     @Test
+    void doesNotRewindAWritableDeadLetterTopicOutsideThePatterns() {
+        assertThat(TopicStep.of(local(CopyMark.NONE, 9, false, 0, false), PROMOTED, true)
+                        .toString())
+                .contains("records of its own");
+        assertThat(TopicStep.of(local(CopyMark.NONE, 5, false, 0, false), PROMOTED, true))
+                .isEqualTo(new TopicStep.Remark(CopyMark.Role.HELD));
+    }
+
+    @Test
     void truncatesOnlyWithARewind() {
         assertThat(TopicStep.of(local(HELD, 5, false, 0, true), PROMOTED, false))
                 .isEqualTo(copyFrom(5, false));

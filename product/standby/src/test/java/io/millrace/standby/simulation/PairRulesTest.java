@@ -134,7 +134,7 @@ class PairRulesTest {
                 .hasMessageContaining("has changed");
         announce(toWest(), next, ids, true);
         announce(toWest(), next, ids, true);
-        assertThat(east.role()).isEqualTo(new PairRole(next, PairRole.Kind.STANDBY, Optional.empty()));
+        assertThat(east.role()).isEqualTo(new PairRole(next, PairRole.Kind.STANDBY));
     }
 
     @Test

@@ -77,7 +77,7 @@ class StandbyRewindIT {
     }
 
     @Test
-    void linkAfterADetachKeepsTheTopicsThatWereNeverCopiedAndLeavesOutNoFormerCopy() {
+    void linkAfterADetachKeepsTheTopicsThatWereNeverCopied() {
         try (var east = Region.single("detached-east");
                 var west = Region.single("detached-west")) {
             west.write("orders", List.of("shared"));
@@ -88,10 +88,6 @@ class StandbyRewindIT {
             west.millrace("standby", "promote", "--force", "--detach").assertSucceeded();
             east.write("orders", List.of("lost"));
 
-            assertThat(east.createLink(west, "--exclude", "orders")
-                            .assertFailed()
-                            .err())
-                    .contains("cannot stay outside the link", "before: orders.");
             assertThat(east.follow(west, "--rewind", "--topic=").err())
                     .contains("only this cluster has in orders: 1", "does not leave them out: own.");
             east.awaitCut();

@@ -81,8 +81,8 @@ record OwnNames(ClusterAdmin standby, Primary own, StandbyStatus before, Standby
     }
 
     /** Returns sentences for a dry run, which does not get the verdict of the brokers. */
-    static Optional<String> namesakes(RewindPreview preview) {
-        return names(preview.namesakes())
+    static Optional<String> namesakes(TopicChanges changes) {
+        return names(changes.namesakes())
                 .map(
                         names ->
                                 "Both clusters have topics of these names, and neither is a copy of the other: " + names
@@ -90,12 +90,12 @@ record OwnNames(ClusterAdmin standby, Primary own, StandbyStatus before, Standby
     }
 
     /** Returns sentences about the topics that take records in the standby, although the operator may not expect that. */
-    static List<String> writableTopics(RewindPreview preview) {
-        Optional<String> inPatterns = names(preview.ownTopicsInPatterns())
+    static List<String> writableTopics(TopicChanges changes) {
+        Optional<String> inPatterns = names(changes.ownTopicsInPatterns())
                 .map(
                         names -> "These topics belong to this cluster, but the link does not leave them out: " + names
                                 + ". If the primary gets a topic of such a name, it cannot be copied. Name them in --exclude, together with its earlier patterns.");
-        Optional<String> released = names(preview.released())
+        Optional<String> released = names(changes.released())
                 .map(names ->
                         "These topics take records in this cluster again, because the patterns leave them out and the primary has no copy of them: "
                                 + names + '.');

@@ -132,12 +132,12 @@ final class StandbyCreateCommand extends StandbySubcommand {
                     StandbyLink.Phase.FOLLOWING);
             StandbyStatus before = status(admin);
             Predicate<String> selection = selection(before, link, omitted);
-            var preview = new RewindPreview(own, described, before, selection);
-            checkOwnNames(new OwnNames(admin, own, before, link), primary, preview);
+            var changes = new TopicChanges(own, described, before, selection);
+            checkOwnNames(new OwnNames(admin, own, before, link), primary, changes);
             OwnNames.uncopiedGroups(primary, link).ifPresent(this::warn);
             Optional<SchemaMirror> schemas = checkSchemas(admin, primary, own);
             RewindReport report = rewinds || confirmation.isDryRun()
-                    ? RewindReport.of(preview, link, new OffsetReader(admin))
+                    ? RewindReport.of(new RewindPreview(own, described, changes), link, new OffsetReader(admin))
                     : RewindReport.NONE;
             report.show(err());
             report.missingRewind().ifPresent(this::warn);
@@ -146,7 +146,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
             }
             schemas.ifPresent(SchemaMirror::separateIds);
             Settings settings = admin.call(
-                    CreateStandbyCall.TYPE, new CreateStandbyCall.Request(link, preview.idsToHold(), omitted));
+                    CreateStandbyCall.TYPE, new CreateStandbyCall.Request(link, changes.idsToHold(), omitted));
             tellAddresses(primary, described, link.reversed(own.clusterId(), wayBack));
             PairedClients.introduce(admin, own.clusterId(), primary, link).forEach(this::warn);
             PairedClients.passwords(link, settings.included().isEmpty(), described.users())
@@ -156,10 +156,10 @@ final class StandbyCreateCommand extends StandbySubcommand {
         }
     }
 
-    private void checkOwnNames(OwnNames names, ClusterAdmin primary, RewindPreview preview) {
+    private void checkOwnNames(OwnNames names, ClusterAdmin primary, TopicChanges changes) {
         names.requireGroupsKept(primary);
-        OwnNames.namesakes(preview).filter(_ -> confirmation.isDryRun()).ifPresent(this::warn);
-        OwnNames.writableTopics(preview).forEach(this::warn);
+        OwnNames.namesakes(changes).filter(_ -> confirmation.isDryRun()).ifPresent(this::warn);
+        OwnNames.writableTopics(changes).forEach(this::warn);
     }
 
     private String change() {

@@ -8,6 +8,7 @@ import io.millrace.api.standby.DescribePrimaryCall.Standing;
 import io.millrace.api.standby.StandbyStatus;
 import io.millrace.metadata.standby.PairRole.Kind;
 import io.millrace.metadata.standby.RoleEpoch;
+import io.millrace.metadata.standby.StandbyLink;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,8 +23,8 @@ class RewindPreviewTest {
     private static final Map<String, Source> OF_PROMOTED =
             Map.of("orders", new Source("w", 1, 100_000, "e", List.of(5L)));
     private static final TopicPartition NEW = new TopicPartition("new", 0);
-    private static final Predicate<String> ALL = _ -> true;
-    private static final Predicate<String> NONE = _ -> false;
+    private static final Predicate<String> ALL = StandbyLink.selection(List.of(), List.of());
+    private static final Predicate<String> NONE = ALL.negate();
 
     @Test
     void formerPrimaryAlsoLosesTheReadOnlyTopicsThatOnlyItHas() {
@@ -33,7 +34,7 @@ class RewindPreviewTest {
                 .isEqualTo(Map.of(ORDERS, 5L, NEW, 0L));
         var narrowed = preview(Kind.DEPOSED, OF_FORMER, OF_PROMOTED, rows, NONE);
         assertThat(narrowed.sharedEnds()).containsOnlyKeys(ORDERS);
-        assertThat(narrowed.released()).containsExactly("new");
+        assertThat(narrowed.changes().released()).containsExactly("new");
     }
 
     @Test
@@ -41,17 +42,17 @@ class RewindPreviewTest {
         var preview = preview(Kind.DEPOSED, OF_FORMER, OF_PROMOTED, List.of(held("orders")), ALL);
 
         assertThat(preview.sharedEnds()).containsOnlyKeys(ORDERS);
-        assertThat(preview.idsToHold()).isEmpty();
-        assertThat(preview.ownTopicsInPatterns()).containsExactly("new");
+        assertThat(preview.changes().idsToHold()).isEmpty();
+        assertThat(preview.changes().ownTopicsInPatterns()).containsExactly("new");
     }
 
     @Test
     void formerPrimaryThatWasNotToldHoldsWhatThePromotedClusterWouldHaveHeld() {
-        assertThat(untold("n*", ALL).idsToHold()).containsExactlyInAnyOrder("e", "n");
+        assertThat(untold("n*", ALL).changes().idsToHold()).containsExactlyInAnyOrder("e", "n");
         assertThat(untold("n*", List.of(), NONE).sharedEnds()).isEmpty();
         assertThat(untold("n*", ALL).sharedEnds()).containsOnlyKeys(ORDERS, NEW);
         for (var preview : List.of(untold("o*", ALL), untold("n*", NONE))) {
-            assertThat(preview.idsToHold()).containsExactly("e");
+            assertThat(preview.changes().idsToHold()).containsExactly("e");
             assertThat(preview.sharedEnds()).containsOnlyKeys(ORDERS);
         }
     }
@@ -59,13 +60,14 @@ class RewindPreviewTest {
     @Test
     void afterADetachOnlyTheCopiedTopicsInThePatternsAreRewound() {
         var all = preview(Kind.PRIMARY, OF_FORMER, OF_PROMOTED, List.of(), ALL);
-        assertThat(all.idsToHold()).isEmpty();
+        assertThat(all.changes().idsToHold()).isEmpty();
         assertThat(all.sharedEnds()).isEqualTo(Map.of(ORDERS, 5L));
-        assertThat(all.namesakes()).isEmpty();
+        assertThat(all.changes().namesakes()).isEmpty();
 
         var none = preview(Kind.PRIMARY, OF_FORMER, OF_PROMOTED, List.of(), NONE);
         assertThat(none.sharedEnds()).isEmpty();
         assertThat(preview(Kind.PRIMARY, OF_FORMER, OF_FORMER, List.of(), "new"::equals)
+                        .changes()
                         .namesakes())
                 .containsExactly("new");
     }
@@ -130,7 +132,7 @@ class RewindPreviewTest {
             Map<String, Source> ofPrimary,
             List<StandbyStatus.Topic> rows,
             Predicate<String> selection) {
-        return new RewindPreview(
+        return preview(
                 cluster(kind, own, Optional.empty(), List.of()),
                 cluster(Kind.PRIMARY, ofPrimary, Optional.empty(), List.of()),
                 StandbyStatus.NO_STANDBY.with(rows, List.of()),
@@ -143,11 +145,16 @@ class RewindPreviewTest {
 
     private static RewindPreview untold(String formerPattern, List<String> otherTopics, Predicate<String> selection) {
         var former = new StandbyStatus.Selection(List.of(formerPattern), List.of(), Optional.empty());
-        return new RewindPreview(
+        return preview(
                 cluster(Kind.PRIMARY, OF_FORMER, Optional.empty(), List.of()),
                 cluster(Kind.PRIMARY, OF_PROMOTED, Optional.of(former), otherTopics),
                 StandbyStatus.NO_STANDBY,
                 selection);
+    }
+
+    private static RewindPreview preview(
+            Primary own, Primary primary, StandbyStatus status, Predicate<String> selection) {
+        return new RewindPreview(own, primary, new TopicChanges(own, primary, status, selection));
     }
 
     private static Primary cluster(

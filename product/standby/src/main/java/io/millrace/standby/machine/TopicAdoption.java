@@ -101,6 +101,7 @@ record TopicAdoption(
 
     private Decided decide(TopicImage topic, Map<TopicPartition, Long> ends) {
         List<TopicPartition> partitions = CopyQueries.partitions(topic);
+        boolean hasRecords = partitions.stream().anyMatch(partition -> ends.getOrDefault(partition, 0L) > 0);
         var local = new TopicStep.Local(
                 topic.id().toString(),
                 StandbyMarks.of(at.image(), topic.name()),
@@ -112,17 +113,14 @@ record TopicAdoption(
                 partitions.stream()
                         .map(partition -> CopyQueries.uploaded(at.image(), topic, partition.partition()))
                         .toList(),
-                StandbyMarks.of(at.image(), topic.name()).isReadOnly()
-                        ? isSelected.test(topic.name())
-                        : at.selects(topic.name()),
+                hasRecords ? at.selects(topic.name()) : isSelected.test(topic.name()),
                 isFromOlderDisks());
         Optional<DescribePrimaryCall.Source> source =
                 Optional.ofNullable(primary.topics().get(topic.name()));
         return new Decided(
                 topic,
                 TopicStep.of(local, source, at.link.rewinds()),
-                local.ends().stream().anyMatch(end -> end > 0)
-                        || source.filter(local::sharesHistory).isPresent());
+                hasRecords || source.filter(local::sharesHistory).isPresent());
     }
 
     private TopicStep.Compaction compaction(String topic) {

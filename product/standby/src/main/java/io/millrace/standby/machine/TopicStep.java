@@ -34,7 +34,7 @@ sealed interface TopicStep {
     /**
      * @param ends those of its partitions. They are final only if it is read-only, and its producers are fenced
      * @param uploaded the ends of their records in the bucket
-     * @param isSelected whether the link asks for it. For a writable topic only the patterns count, because the preview of a rewind knows no
+     * @param isSelected whether the link asks for it. For a topic with records only the patterns count, because the preview of a rewind knows no
      *     dead-letter topics
      * @param isFromOlderDisks whether this cluster has lost a state that the primary had copied. No comparison of last records proves its log equal
      */

@@ -80,15 +80,6 @@ record OwnNames(ClusterAdmin standby, Primary own, StandbyStatus before, Standby
                                 + names + '.');
     }
 
-    /** Returns sentences for a dry run, which does not get the verdict of the brokers. */
-    static Optional<String> namesakes(TopicChanges changes) {
-        return names(changes.namesakes())
-                .map(
-                        names ->
-                                "Both clusters have topics of these names, and neither is a copy of the other: " + names
-                                        + ". If one has records here, it would not be copied. Leave it out with --exclude, or delete it here.");
-    }
-
     /** Returns sentences about the topics that take records in the standby, although the operator may not expect that. */
     static List<String> writableTopics(TopicChanges changes) {
         Optional<String> inPatterns = names(changes.ownTopicsInPatterns())

@@ -5,10 +5,14 @@ import io.millrace.api.standby.DescribePrimaryCall.Primary;
 import io.millrace.api.standby.DescribePrimaryCall.Source;
 import io.millrace.client.OffsetReader;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
@@ -30,6 +34,21 @@ record RewindPreview(Primary own, Primary primary, TopicChanges changes) {
             }
         });
         return surplus;
+    }
+
+    /** Returns the topics that cannot become copies, because they have records that have never been the primary's. */
+    List<String> unrelatedTopics(OffsetReader offsets) {
+        Set<TopicPartition> partitions = changes.namesakes()
+                .flatMap(name -> IntStream.range(
+                                0,
+                                Objects.requireNonNull(own.topics().get(name)).partitions())
+                        .mapToObj(index -> new TopicPartition(name, index)))
+                .collect(Collectors.toSet());
+        return offsets.list(partitions, OffsetSpec.latest()).entrySet().stream()
+                .filter(end -> end.getValue() > 0)
+                .map(end -> end.getKey().topic())
+                .distinct()
+                .toList();
     }
 
     /** Returns the topics that the rewind cannot truncate because the primary lacks some of their partitions, with their numbers of partitions. */

@@ -4,8 +4,10 @@ import io.millrace.cli.command.CliException;
 import io.millrace.client.OffsetReader;
 import io.millrace.metadata.standby.StandbyLink;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -13,9 +15,10 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param surplus the number of offsets that only this cluster has, by topic
  * @param hasTopics whether this cluster has topics that a rewind can truncate
+ * @param unrelated see {@link RewindPreview#unrelatedTopics}
  */
-record RewindReport(boolean rewinds, Map<String, Long> surplus, boolean hasTopics) {
-    static final RewindReport NONE = new RewindReport(false, Map.of(), false);
+record RewindReport(boolean rewinds, Map<String, Long> surplus, boolean hasTopics, List<String> unrelated) {
+    static final RewindReport NONE = new RewindReport(false, Map.of(), false, List.of());
 
     /** @throws CliException if the link rewinds, and a topic has more partitions here than in the primary */
     static RewindReport of(RewindPreview preview, StandbyLink link, OffsetReader offsets) {
@@ -23,7 +26,11 @@ record RewindReport(boolean rewinds, Map<String, Long> surplus, boolean hasTopic
         if (link.rewinds()) {
             requirePartitions(preview.topicsWithMorePartitions(shared.keySet()), link.primaryAddress());
         }
-        return new RewindReport(link.rewinds(), RewindPreview.surplus(shared, offsets), !shared.isEmpty());
+        return new RewindReport(
+                link.rewinds(),
+                RewindPreview.surplus(shared, offsets),
+                !shared.isEmpty(),
+                preview.unrelatedTopics(offsets));
     }
 
     private static void requirePartitions(Map<String, Integer> partitions, String primaryAddress) {
@@ -36,8 +43,16 @@ record RewindReport(boolean rewinds, Map<String, Long> surplus, boolean hasTopic
                 });
     }
 
-    /** Returns sentences if the link is going to leave out topics because the command lacks {@code --rewind}. */
-    Optional<String> missingRewind() {
+    /** Returns sentences about the topics that the link is not going to copy. */
+    List<String> uncopied() {
+        Optional<String> ofUnrelated = OwnNames.names(unrelated.stream())
+                .map(names ->
+                        "These topics would not be copied, because this cluster has records of its own under their names: "
+                                + names + ". Leave them out with --exclude, or delete them here.");
+        return Stream.concat(missingRewind().stream(), ofUnrelated.stream()).toList();
+    }
+
+    private Optional<String> missingRewind() {
         return OwnNames.names(surplus.keySet().stream())
                 .filter(_ -> !rewinds)
                 .map(names -> "These topics would not be copied, because they have records that the primary lacks: "

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.jspecify.annotations.Nullable;
@@ -131,18 +130,19 @@ final class StandbyCreateCommand extends StandbySubcommand {
                     rewinds,
                     StandbyLink.Phase.FOLLOWING);
             StandbyStatus before = status(admin);
-            Predicate<String> selection = selection(before, link, omitted);
-            var changes = new TopicChanges(own, described, before, selection);
-            checkOwnNames(new OwnNames(admin, own, before, link), primary, changes);
+            StandbyLink next = withKeptPatterns(before, link, omitted);
+            var changes = new TopicChanges(own, described, before, next.selection());
+            new OwnNames(admin, own, before, link).requireGroupsKept(primary);
+            OwnNames.writableTopics(changes).forEach(this::warn);
             OwnNames.uncopiedGroups(primary, link).ifPresent(this::warn);
             Optional<SchemaMirror> schemas = checkSchemas(admin, primary, own);
             RewindReport report = rewinds || confirmation.isDryRun()
                     ? RewindReport.of(new RewindPreview(own, described, changes), link, new OffsetReader(admin))
                     : RewindReport.NONE;
             report.show(err());
-            report.missingRewind().ifPresent(this::warn);
-            if (!isConfirmed(confirmation, this::change, "offsetsAhead", report.surplus())) {
-                return report.missingRewind().isPresent() ? ExitCode.FAILED : ExitCode.DONE;
+            report.uncopied().forEach(this::warn);
+            if (!isConfirmed(confirmation, () -> change(next), "offsetsAhead", report.surplus())) {
+                return report.uncopied().isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
             }
             schemas.ifPresent(SchemaMirror::separateIds);
             Settings settings = admin.call(
@@ -152,18 +152,13 @@ final class StandbyCreateCommand extends StandbySubcommand {
             PairedClients.passwords(link, settings.included().isEmpty(), described.users())
                     .forEach(this::warn);
             StandbyStatus compared = own.topics().isEmpty() ? StandbyStatus.NO_STANDBY : awaitComparison(admin);
-            return finish(link, describe(settings), new CopyReport(compared, selection));
+            return finish(link, describe(settings), new CopyReport(compared, next.selection()));
         }
     }
 
-    private void checkOwnNames(OwnNames names, ClusterAdmin primary, TopicChanges changes) {
-        names.requireGroupsKept(primary);
-        OwnNames.namesakes(changes).filter(_ -> confirmation.isDryRun()).ifPresent(this::warn);
-        OwnNames.writableTopics(changes).forEach(this::warn);
-    }
-
-    private String change() {
-        return "This makes this cluster the standby of " + from + ". The copied topics become read-only"
+    private String change(StandbyLink next) {
+        return "This makes this cluster the standby of " + from + ", for " + patterns(next.included(), next.excluded())
+                + ". The copied topics become read-only"
                 + (rewinds ? ", and the records that the primary lacks are put aside." : ".");
     }
 
@@ -258,10 +253,14 @@ final class StandbyCreateCommand extends StandbySubcommand {
     }
 
     private static String describe(Settings settings) {
-        return "It copies " + (settings.included().isEmpty() ? "all topics" : String.join(", ", settings.included()))
-                + (settings.excluded().isEmpty() ? "" : " but " + String.join(", ", settings.excluded()))
+        return "It copies " + patterns(settings.included(), settings.excluded())
                 + ", and delays deletions by " + Amounts.duration(settings.keepMs()) + '.'
                 + ownGroups(settings.excludedGroups()).map(text -> ' ' + text).orElse("");
+    }
+
+    private static String patterns(List<String> included, List<String> excluded) {
+        return (included.isEmpty() ? "all topics" : String.join(", ", included))
+                + (excluded.isEmpty() ? "" : " but " + String.join(", ", excluded));
     }
 
     /** A cluster that another one has replaced gets no records, although its standby would look healthy. */
@@ -317,9 +316,9 @@ final class StandbyCreateCommand extends StandbySubcommand {
     }
 
     /** @param link with the patterns of the command, which replace those of a present link unless they are omitted */
-    private static Predicate<String> selection(StandbyStatus status, StandbyLink link, List<Setting> omitted) {
+    private static StandbyLink withKeptPatterns(StandbyStatus status, StandbyLink link, List<Setting> omitted) {
         boolean hasLink = !status.state().equals(StandbyStatus.NONE);
-        return StandbyLink.selection(
+        return link.withPatterns(
                 hasLink && omitted.contains(Setting.INCLUDED)
                         ? status.selection().included()
                         : link.included(),

@@ -99,6 +99,10 @@ class StandbyNamesIT {
                     .contains("orders is read-only in the target")
                     .doesNotContain("delete it");
 
+            var dryRun = standby.createLink(primary, "--exclude", "other", "--dry-run")
+                    .assertFailed();
+            assertThat(dryRun.out()).contains("for all topics but other.");
+            assertThat(dryRun.err()).contains("of its own under their names: local.saved.");
             var widened = standby.createLink(primary, "--exclude", "other").assertFailed();
             assertThat(widened.err()).contains("the link does not leave them out: local.events.");
             assertThat(widened.out()).contains("not copied:\n  local.saved: ");

@@ -84,7 +84,7 @@ import org.slf4j.LoggerFactory;
 class OperationTableTest {
     /** All other operations must write to the audit log. The registry audits each subject: see its PermissionsTest. */
     private static final Pattern UNAUDITED = Pattern.compile(
-            "(Report\\.|Verify|Find|Count|Describe|Diagnose|List|Check|Plan).*|RestorePointStep|ReadFinishedJobs|TakeCut|CutStep|SchemaRegistry|AwaitRecords|SettleRecords|CatchUp");
+            "(Report\\.|Verify|Find|Count|Describe|Diagnose|List|Check|Plan).*|RestorePointStep|ReadFinishedJobs|TakeCut|CutStep|SchemaRegistry|AwaitRecords|AwaitLink|SettleRecords|CatchUp");
 
     private static final Queue<String> LINES = new ConcurrentLinkedQueue<>();
     private static final Logger AUDIT = (Logger) LoggerFactory.getLogger(AuditLog.LOGGER);

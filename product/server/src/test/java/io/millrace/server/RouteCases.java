@@ -205,7 +205,7 @@ final class RouteCases {
                 DescribeLogin DescribeRecordTimes FindReadEnds Report.dependencies Reassign ResetOffsets PurgeCopy CatchUp
                 CommitTable DeleteTable DescribeTables
                 ChangeConnector DescribeConnectors DescribeConnectorOffsets ListConnectorClasses ValidateConnector CompareConnector
-                CreateStandby DescribeStandby CatchUpWithLink PromoteStandby DescribePrimary DescribeReadOnly ListPendingOffsets
+                CreateStandby DescribeStandby AwaitLink PromoteStandby DescribePrimary DescribeReadOnly ListPendingOffsets
                 AnnounceRole DescribeEarlierCompaction CountCopy CheckOtherCluster CheckWayBack CheckOwnLogin ReadFinishedJobs TakeCut CutStep
                 FindRecords FindInLogs
                 Restore RestorePointStep FindObjects VerifyObjects VerifyLogs Report.balance Report.brokers Report.changes Report.clients

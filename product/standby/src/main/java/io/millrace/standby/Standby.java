@@ -19,7 +19,7 @@ import io.millrace.standby.director.Director;
 import io.millrace.standby.machine.StandbyStateMachine;
 import io.millrace.standby.machine.StatusReport;
 import io.millrace.standby.operation.AnnounceRoleOperation;
-import io.millrace.standby.operation.CatchUpOperation;
+import io.millrace.standby.operation.AwaitLinkOperation;
 import io.millrace.standby.operation.CheckOwnLoginOperation;
 import io.millrace.standby.operation.CheckWayBackOperation;
 import io.millrace.standby.operation.CountCopyOperation;
@@ -73,7 +73,7 @@ public final class Standby implements AutoCloseable {
                 new CheckOwnLoginOperation(metadata),
                 new PurgeCopyOperation(metadata, replicas),
                 new ReadFinishedJobsOperation(metadata, queues),
-                new CatchUpOperation(metadata),
+                new AwaitLinkOperation(metadata),
                 new DescribeStandbyOperation(this::localStatus));
     }
 

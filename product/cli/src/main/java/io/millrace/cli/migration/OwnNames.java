@@ -81,12 +81,12 @@ record OwnNames(ClusterAdmin standby, Primary own, StandbyStatus before, Standby
     }
 
     /** Returns sentences about the topics that take records in the standby, although the operator may not expect that. */
-    static List<String> writableTopics(TopicChanges changes) {
-        Optional<String> inPatterns = names(changes.ownTopicsInPatterns())
+    static List<String> writableTopics(LinkEffects effects) {
+        Optional<String> inPatterns = names(effects.ownTopicsInPatterns())
                 .map(
                         names -> "These topics belong to this cluster, but the link does not leave them out: " + names
                                 + ". If the primary gets a topic of such a name, it cannot be copied. Name them in --exclude, together with its earlier patterns.");
-        Optional<String> released = names(changes.released())
+        Optional<String> released = names(effects.released())
                 .map(names ->
                         "These topics take records in this cluster again, because the patterns leave them out and the primary has no copy of them: "
                                 + names + '.');

@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param own this cluster, with its role towards the primary
  * @param primary with its role towards this cluster
  */
-record RewindPreview(Primary own, Primary primary, TopicChanges changes) {
+record RewindPreview(Primary own, Primary primary, LinkEffects effects) {
     /** Returns the numbers of offsets after the {@link #sharedEnds} by topic, without the topics that lose nothing. */
     static SortedMap<String, Long> surplus(Map<TopicPartition, Long> shared, OffsetReader offsets) {
         Map<TopicPartition, Long> starts = offsets.list(shared.keySet(), OffsetSpec.earliest());
@@ -38,7 +38,7 @@ record RewindPreview(Primary own, Primary primary, TopicChanges changes) {
 
     /** Returns the topics that cannot become copies, because they have records that have never been the primary's. */
     List<String> unrelatedTopics(OffsetReader offsets) {
-        Set<TopicPartition> partitions = changes.namesakes()
+        Set<TopicPartition> partitions = effects.namesakes()
                 .flatMap(name -> IntStream.range(
                                 0,
                                 Objects.requireNonNull(own.topics().get(name)).partitions())
@@ -66,7 +66,7 @@ record RewindPreview(Primary own, Primary primary, TopicChanges changes) {
     /** Returns the offset up to which both clusters have the same records, for each partition that the rewind can truncate. */
     Map<TopicPartition, Long> sharedEnds() {
         Map<TopicPartition, Long> shared = new HashMap<>();
-        Maps.filterKeys(own.topics(), changes::isRewound).forEach((name, topic) -> {
+        Maps.filterKeys(own.topics(), effects::isRewound).forEach((name, topic) -> {
             Source theirs = primary.topics().get(name);
             for (int index = 0; index < topic.partitions(); index++) {
                 shared.put(new TopicPartition(name, index), theirs == null ? 0 : sharedEnd(topic, theirs, index));

@@ -1,7 +1,7 @@
 package io.millrace.cli.migration;
 
 import io.millrace.api.standby.AnnounceRoleCall;
-import io.millrace.api.standby.CatchUpCall;
+import io.millrace.api.standby.AwaitLinkCall;
 import io.millrace.api.standby.CreateStandbyCall;
 import io.millrace.api.standby.CreateStandbyCall.Setting;
 import io.millrace.api.standby.CreateStandbyCall.Settings;
@@ -131,13 +131,13 @@ final class StandbyCreateCommand extends StandbySubcommand {
                     StandbyLink.Phase.FOLLOWING);
             StandbyStatus before = status(admin);
             StandbyLink next = withKeptPatterns(before, link, omitted);
-            var changes = new TopicChanges(own, described, before, next.selection());
+            var effects = new LinkEffects(own, described, before, next.selection());
             new OwnNames(admin, own, before, link).requireGroupsKept(primary);
-            OwnNames.writableTopics(changes).forEach(this::warn);
+            OwnNames.writableTopics(effects).forEach(this::warn);
             OwnNames.uncopiedGroups(primary, link).ifPresent(this::warn);
             Optional<SchemaMirror> schemas = checkSchemas(admin, primary, own);
             RewindReport report = rewinds || confirmation.isDryRun()
-                    ? RewindReport.of(new RewindPreview(own, described, changes), link, new OffsetReader(admin))
+                    ? RewindReport.of(new RewindPreview(own, described, effects), link, new OffsetReader(admin))
                     : RewindReport.NONE;
             report.show(err());
             report.uncopied().forEach(this::warn);
@@ -146,7 +146,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
             }
             schemas.ifPresent(SchemaMirror::separateIds);
             Settings settings = admin.call(
-                    CreateStandbyCall.TYPE, new CreateStandbyCall.Request(link, changes.idsToHold(), omitted));
+                    CreateStandbyCall.TYPE, new CreateStandbyCall.Request(link, effects.idsToHold(), omitted));
             tellAddresses(primary, described, link.reversed(own.clusterId(), wayBack));
             PairedClients.introduce(admin, own.clusterId(), primary, link).forEach(this::warn);
             PairedClients.passwords(link, settings.included().isEmpty(), described.users())
@@ -164,7 +164,7 @@ final class StandbyCreateCommand extends StandbySubcommand {
 
     /** Only the brokers can tell whether a topic that this cluster has already becomes a copy, because they first end its transactions. */
     private StandbyStatus awaitComparison(ClusterAdmin admin) {
-        var _ = admin.find(CatchUpCall.TYPE, new OperationType.Empty());
+        var _ = admin.find(AwaitLinkCall.TYPE, new OperationType.Empty());
         return new StandbyWatch(() -> status(admin), this::printStatus).awaitComparison(followLimit());
     }
 

@@ -34,7 +34,7 @@ class RewindPreviewTest {
                 .isEqualTo(Map.of(ORDERS, 5L, NEW, 0L));
         var narrowed = preview(Kind.DEPOSED, OF_FORMER, OF_PROMOTED, rows, NONE);
         assertThat(narrowed.sharedEnds()).containsOnlyKeys(ORDERS);
-        assertThat(narrowed.changes().released()).containsExactly("new");
+        assertThat(narrowed.effects().released()).containsExactly("new");
     }
 
     @Test
@@ -42,17 +42,17 @@ class RewindPreviewTest {
         var preview = preview(Kind.DEPOSED, OF_FORMER, OF_PROMOTED, List.of(held("orders")), ALL);
 
         assertThat(preview.sharedEnds()).containsOnlyKeys(ORDERS);
-        assertThat(preview.changes().idsToHold()).isEmpty();
-        assertThat(preview.changes().ownTopicsInPatterns()).containsExactly("new");
+        assertThat(preview.effects().idsToHold()).isEmpty();
+        assertThat(preview.effects().ownTopicsInPatterns()).containsExactly("new");
     }
 
     @Test
     void formerPrimaryThatWasNotToldHoldsWhatThePromotedClusterWouldHaveHeld() {
-        assertThat(untold("n*", ALL).changes().idsToHold()).containsExactlyInAnyOrder("e", "n");
+        assertThat(untold("n*", ALL).effects().idsToHold()).containsExactlyInAnyOrder("e", "n");
         assertThat(untold("n*", List.of(), NONE).sharedEnds()).isEmpty();
         assertThat(untold("n*", ALL).sharedEnds()).containsOnlyKeys(ORDERS, NEW);
         for (var preview : List.of(untold("o*", ALL), untold("n*", NONE))) {
-            assertThat(preview.changes().idsToHold()).containsExactly("e");
+            assertThat(preview.effects().idsToHold()).containsExactly("e");
             assertThat(preview.sharedEnds()).containsOnlyKeys(ORDERS);
         }
     }
@@ -60,14 +60,14 @@ class RewindPreviewTest {
     @Test
     void afterADetachOnlyTheCopiedTopicsInThePatternsAreRewound() {
         var all = preview(Kind.PRIMARY, OF_FORMER, OF_PROMOTED, List.of(), ALL);
-        assertThat(all.changes().idsToHold()).isEmpty();
+        assertThat(all.effects().idsToHold()).isEmpty();
         assertThat(all.sharedEnds()).isEqualTo(Map.of(ORDERS, 5L));
-        assertThat(all.changes().namesakes()).isEmpty();
+        assertThat(all.effects().namesakes()).isEmpty();
 
         var none = preview(Kind.PRIMARY, OF_FORMER, OF_PROMOTED, List.of(), NONE);
         assertThat(none.sharedEnds()).isEmpty();
         assertThat(preview(Kind.PRIMARY, OF_FORMER, OF_FORMER, List.of(), "new"::equals)
-                        .changes()
+                        .effects()
                         .namesakes())
                 .containsExactly("new");
     }
@@ -154,7 +154,7 @@ class RewindPreviewTest {
 
     private static RewindPreview preview(
             Primary own, Primary primary, StandbyStatus status, Predicate<String> selection) {
-        return new RewindPreview(own, primary, new TopicChanges(own, primary, status, selection));
+        return new RewindPreview(own, primary, new LinkEffects(own, primary, status, selection));
     }
 
     private static Primary cluster(

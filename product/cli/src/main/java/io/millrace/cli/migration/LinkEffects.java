@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Tells what a new link does to the topics that this cluster has. */
-final class TopicChanges {
+final class LinkEffects {
     private final Primary own;
     private final Primary primary;
     private final Predicate<String> selection;
@@ -28,7 +28,7 @@ final class TopicChanges {
      * @param status of this cluster
      * @param selection that of the new link
      */
-    TopicChanges(Primary own, Primary primary, StandbyStatus status, Predicate<String> selection) {
+    LinkEffects(Primary own, Primary primary, StandbyStatus status, Predicate<String> selection) {
         this.own = own;
         this.primary = primary;
         this.selection = selection;

@@ -1,6 +1,6 @@
 package io.millrace.standby.operation;
 
-import io.millrace.api.standby.CatchUpCall;
+import io.millrace.api.standby.AwaitLinkCall;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** See {@link CatchUpCall}. A broker that does not answer is no error, because it has no part in the status either. */
-public record CatchUpOperation(MetadataLog metadata) implements Operation<Empty, Empty> {
+/** See {@link AwaitLinkCall}. A broker that does not answer is no error, because it has no part in the status either. */
+public record AwaitLinkOperation(MetadataLog metadata) implements Operation<Empty, Empty> {
     @Override
     public OperationType<Empty, Empty> type() {
-        return CatchUpCall.TYPE;
+        return AwaitLinkCall.TYPE;
     }
 
     @Override

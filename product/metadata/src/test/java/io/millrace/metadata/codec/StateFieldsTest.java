@@ -49,7 +49,8 @@ class StateFieldsTest {
                         "27 String (List<Long>)",
                         "28 String (List<String>)",
                         "29 String ((long String long) PRIMARY|YIELDING|DEPOSED|STANDBY|DETACHED Optional<(String Map<String String>"
-                                + " Map<String String> List<String> List<String> Optional<List<String>> long boolean FOLLOWING|SWITCHING|STOPPED|FORCED|PROMOTED)>)",
+                                + " Map<String String> List<String> List<String> Optional<List<String>> long boolean FOLLOWING|SWITCHING|STOPPED|FORCED|PROMOTED)>"
+                                + " List<String>)",
                         "31 String Boolean",
                         "32 String (Optional<Long> Map<String (String long)> Optional<(List<Long> long)>)",
                         "33 TopicPartition (long long)",

@@ -64,7 +64,7 @@ final class LinkEffects {
         return own.topics().keySet().stream();
     }
 
-    /** Whether a rewind puts aside the records of a topic that the primary lacks. */
+    /** Whether a rewind applies to a topic, so that it loses the records that only this cluster has. */
     boolean isRewound(String name) {
         boolean sharesHistory = own.sharesHistory(name, primary);
         return isHeld(name)
